@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what others do. */
+/** Waits for conditions that other threads bring about. */
 final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Less where a test is expected to fail. */
+    /** Planted-bug runs lower this timeout, because they expect tests to fail. */
     private static final int SECONDS_MAX = Integer.getInteger("balsa.await.seconds", 30);
 
     private Await() {}
@@ -18,12 +18,14 @@ final class Await {
     static void until(BooleanSupplier condition) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - end).as("nanoseconds too late").isNegative();
+            assertThat(System.nanoTime() - end)
+                    .as("nanoseconds past the timeout")
+                    .isNegative();
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    /** Gives what must not happen the time to happen. */
+    /** Sleeps for 400 ms, before a test asserts that something did not happen. */
     static void aWhile() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(400);
         while (System.nanoTime() - end < 0) {

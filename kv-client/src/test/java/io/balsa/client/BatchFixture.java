@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A server that holds its first answer back, so that the calls that start meanwhile go together. */
+/**
+ * A base class for batching tests. Its server delays the first response, so that the calls made meanwhile form one
+ * batch.
+ */
 abstract class BatchFixture {
     static final String WRITTEN =
             "{\"status\":200,\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":57}";
@@ -28,9 +31,9 @@ abstract class BatchFixture {
     final CountDownLatch firstIsThere = new CountDownLatch(1);
     final List<AutoCloseable> opened = new ArrayList<>();
 
-    /** Loading them under load takes so long that the client would take the first request of a test for a dead one. */
+    /** Loads the client's classes. On a busy machine, that could make a test's first request look stalled. */
     @BeforeAll
-    static void loadTheClasses() throws Exception {
+    static void warmUp() throws Exception {
         try (FakeServer server = new FakeServer(BatchFixture::allWritten);
                 BalsaClient client = BalsaClient.connect(server.url())) {
             client.put("k", "v");
@@ -45,13 +48,13 @@ abstract class BatchFixture {
         }
     }
 
-    /** The call's request has come, and is not answered. */
+    /** Waits until the server has received the call's request, and asserts that the call is still pending. */
     void keepBusy(CompletableFuture<?> call) throws InterruptedException {
         keepBusy(call, firstIsThere);
     }
 
-    static void keepBusy(CompletableFuture<?> call, CountDownLatch isThere) throws InterruptedException {
-        isThere.await();
+    static void keepBusy(CompletableFuture<?> call, CountDownLatch arrived) throws InterruptedException {
+        arrived.await();
         assertThat(call).isNotDone();
     }
 
@@ -94,17 +97,21 @@ abstract class BatchFixture {
         return request.method().equals("POST") ? request.body().split("\"op\":", -1).length - 1 : 1;
     }
 
-    /** Its first answer comes once {@link #firstMayEnd}; then come those of {@code next}. */
+    /**
+     * Starts a server that delays its first response until {@link #firstMayEnd} opens, and uses {@code next} for the
+     * rest.
+     */
     FakeServer holdingTheFirst(FakeServer.Script next) throws Exception {
         return holdingTheFirst(firstIsThere, firstMayEnd, next);
     }
 
-    FakeServer holdingTheFirst(CountDownLatch isThere, CountDownLatch mayEnd, FakeServer.Script next) throws Exception {
+    FakeServer holdingTheFirst(CountDownLatch arrived, CountDownLatch release, FakeServer.Script next)
+            throws Exception {
         AtomicBoolean first = new AtomicBoolean(true);
         return server(request -> {
             if (first.getAndSet(false)) {
-                isThere.countDown();
-                mayEnd.await();
+                arrived.countDown();
+                release.await();
                 return request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57);
             }
             return next.answer(request);

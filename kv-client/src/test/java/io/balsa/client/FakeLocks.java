@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One lock, as servers have it: a queue of leases that end only when somebody says so. */
+/** A fake of the lock API for one lock. Its leases never expire; they must be revoked. */
 final class FakeLocks implements FakeServer.Script {
     private static final Pattern LEASE = Pattern.compile("/v1/leases/([0-9]+)(/keepalive)?.*");
     private static final Pattern PLACE = Pattern.compile(".*[?&]place=([0-9]+).*[?&]wait=([0-9]+)ms.*");
@@ -18,7 +18,7 @@ final class FakeLocks implements FakeServer.Script {
     private final Map<String, Long> byKey = new HashMap<>();
     private long last = 100;
 
-    /** Somebody else takes a place. */
+    /** Adds a new lease to the lock's queue, and returns its ID. */
     synchronized long enter() {
         queue.add(++last);
         return last;
@@ -37,7 +37,7 @@ final class FakeLocks implements FakeServer.Script {
     public Answer answer(Seen request) throws InterruptedException {
         Matcher lease = LEASE.matcher(request.target());
         if (lease.matches()) {
-            return ofLease(request.method(), Long.parseLong(lease.group(1)));
+            return handleLease(request.method(), Long.parseLong(lease.group(1)));
         }
         if (request.method().equals("POST")) {
             return acquire(request);
@@ -46,7 +46,7 @@ final class FakeLocks implements FakeServer.Script {
         return place.matches() ? await(Long.parseLong(place.group(1)), Long.parseLong(place.group(2))) : holder();
     }
 
-    private synchronized Answer ofLease(String method, long lease) {
+    private synchronized Answer handleLease(String method, long lease) {
         if (!queue.contains(lease)) {
             return Answer.problem(404, "lease_not_found", "not_applied", false);
         }

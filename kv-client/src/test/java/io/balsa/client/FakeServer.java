@@ -19,14 +19,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP server whose answers a test writes, and which remembers what it was asked. */
+/** An HTTP server that sends scripted responses and records its requests. */
 final class FakeServer implements AutoCloseable {
     static final String BINARY_BATCH = "application/vnd.balsa.batch";
 
     private static final List<Socket> REFUSING = new CopyOnWriteArrayList<>();
 
     static {
-        // Else each answer waits 40 ms for an acknowledgement that the kernel delays.
+        // Otherwise Nagle's algorithm and delayed ACKs add 40 ms to each response.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
@@ -35,15 +35,15 @@ final class FakeServer implements AutoCloseable {
     private final List<Seen> seen = new CopyOnWriteArrayList<>();
     private volatile Script script;
 
-    /** What to answer; may wait. */
+    /** Computes the response to a request. It may block. */
     interface Script {
         Answer answer(Seen request) throws Exception;
     }
 
     /**
-     * A request as it came.
+     * A received request.
      *
-     * @param target path and query, not decoded
+     * @param target the raw path and query
      * @param body the text, or one character per byte of a binary batch
      */
     record Seen(String method, String target, Map<String, String> headers, String body) {
@@ -52,17 +52,13 @@ final class FakeServer implements AutoCloseable {
         }
     }
 
-    /**
-     * An answer.
-     *
-     * @param status 0: close the connection instead of answering
-     */
+    /** A scripted response. Status 0 closes the connection without responding. */
     record Answer(int status, Map<String, String> headers, String body) {
         static Answer json(int status, String body) {
             return new Answer(status, Map.of("Content-Type", "application/json"), body);
         }
 
-        /** As from another program. */
+        /** Returns an HTML page, as a server other than Balsa might. */
         static Answer html(int status) {
             return new Answer(status, Map.of("Content-Type", "text/html"), "<html>odd</html>");
         }
@@ -156,17 +152,17 @@ final class FakeServer implements AutoCloseable {
         Seen request =
                 new Seen(exchange.getRequestMethod(), exchange.getRequestURI().toString(), headers, body);
         seen.add(request);
-        Answer answer;
+        Answer response;
         try {
-            answer = script.answer(request);
+            response = script.answer(request);
         } catch (Exception interrupted) {
-            answer = Answer.drop();
+            response = Answer.drop();
         }
-        if (answer.status() != 0) {
-            answer.headers()
+        if (response.status() != 0) {
+            response.headers()
                     .forEach((name, value) -> exchange.getResponseHeaders().set(name, value));
-            byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(answer.status(), bytes.length == 0 ? -1 : bytes.length);
+            byte[] bytes = response.body().getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(response.status(), bytes.length == 0 ? -1 : bytes.length);
             exchange.getResponseBody().write(bytes);
         }
         exchange.close();
@@ -180,7 +176,7 @@ final class FakeServer implements AutoCloseable {
         return "http://127.0.0.1:" + socket.getLocalPort();
     }
 
-    /** Accepts connections, by the kernel, and never answers. */
+    /** Returns a socket whose connections succeed but never get a response. */
     static ServerSocket blackHole() throws IOException {
         return new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     }

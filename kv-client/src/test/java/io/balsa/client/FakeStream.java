@@ -16,63 +16,62 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** A server of watches whose streams a test writes. */
+/** An HTTP server that sends scripted watch streams. */
 final class FakeStream implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("fake-stream"));
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** Writes one stream; when it returns the connection is cut. */
+    /** Writes one stream, which is closed when the method returns. */
     interface Script {
-        void serve(String target, Out out) throws Exception;
+        void serve(String target, EventWriter out) throws Exception;
     }
 
-    /** A stream under way. */
-    final class Out {
+    final class EventWriter {
         private final OutputStream body;
 
-        Out(HttpExchange exchange) throws IOException {
+        EventWriter(HttpExchange exchange) throws IOException {
             exchange.getResponseHeaders().set("Content-Type", "application/x-ndjson");
             exchange.sendResponseHeaders(200, 0);
             this.body = exchange.getResponseBody();
             body.flush();
         }
 
-        /** Sends it at once, as a chunk of its own. */
-        Out raw(String text) throws IOException {
+        /** Sends text immediately, as a separate chunk. */
+        EventWriter raw(String text) throws IOException {
             body.write(text.getBytes(StandardCharsets.UTF_8));
             body.flush();
             return this;
         }
 
-        Out put(long revision, String key) throws IOException {
+        EventWriter put(long revision, String key) throws IOException {
             return raw(putLine(revision, key, ""));
         }
 
-        /** One that others of the same revision follow. */
-        Out putMore(long revision, String key) throws IOException {
+        /** Sends a put event that is not the last of its revision. */
+        EventWriter putMore(long revision, String key) throws IOException {
             return raw(putLine(revision, key, ",\"more\":true"));
         }
 
-        Out delete(long revision, String key) throws IOException {
+        EventWriter delete(long revision, String key) throws IOException {
             return raw("{\"type\":\"delete\",\"revision\":" + revision + ",\"key\":\"" + key + "\"}\n");
         }
 
-        Out progress(long revision) throws IOException {
+        EventWriter progress(long revision) throws IOException {
             return raw("{\"type\":\"progress\",\"revision\":" + revision + "}\n");
         }
 
-        Out compacted() throws IOException {
+        EventWriter compacted() throws IOException {
             return raw("{\"type\":\"compacted\",\"oldest\":50}\n");
         }
 
-        /** Ends the answer as a server does that stops. */
+        /** Ends the response cleanly, like a server that shuts down. */
         void end() throws IOException {
             body.close();
         }
 
-        /** Says nothing more until the test is over. */
+        /** Blocks, keeping the stream open, until the server is closed. */
         void hang() throws InterruptedException {
             closing.await();
         }
@@ -89,9 +88,9 @@ final class FakeStream implements AutoCloseable {
             String target = exchange.getRequestURI().toString();
             seen.add(target);
             try {
-                script.serve(target, new Out(exchange));
-            } catch (Exception clientIsGone) {
-                // It may leave whenever it likes.
+                script.serve(target, new EventWriter(exchange));
+            } catch (Exception disconnected) {
+                // The client may disconnect at any time.
             } finally {
                 exchange.close();
             }
@@ -105,7 +104,7 @@ final class FakeStream implements AutoCloseable {
                 + "}\n";
     }
 
-    /** What was asked, in order: path and query. */
+    /** Returns the path and query of each request, in order. */
     List<String> seen() {
         return List.copyOf(seen);
     }

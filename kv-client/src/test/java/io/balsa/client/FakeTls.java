@@ -11,13 +11,12 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a server of the tests speaks TLS.
+ * The TLS settings of a fake server.
  *
- * @param wantsCertificate of its clients
  * @param protocol {@code TLSv1.3} or {@code TLSv1.2}
  */
 record FakeTls(SSLContext context, boolean wantsCertificate, String protocol) {
-    /** Plain without {@code tls}. */
+    /** Creates an HTTPS server, or a plain HTTP server if {@code tls} is null. */
     static HttpServer create(InetSocketAddress address, @Nullable FakeTls tls) throws IOException {
         if (tls == null) {
             return HttpServer.create(address, 128);

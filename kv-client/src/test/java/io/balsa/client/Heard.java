@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A listener that writes down what it hears, a short text for each call. */
+/** A watch listener that records each callback as a short string. */
 final class Heard implements WatchListener {
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
@@ -40,7 +40,7 @@ final class Heard implements WatchListener {
         calls.add("refused " + reason.getMessage());
     }
 
-    /** These calls come next, and nothing between them. */
+    /** Asserts that exactly these callbacks come next. */
     void expect(String... texts) throws InterruptedException {
         for (String text : texts) {
             assertThat(calls.poll(20, TimeUnit.SECONDS)).isEqualTo(text);

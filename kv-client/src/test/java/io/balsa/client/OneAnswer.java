@@ -14,17 +14,17 @@ import javax.net.ssl.SSLServerSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server on a bare socket, which says the same to each connection. Unlike the JDK's HTTP server it tells a client why a handshake fails,
- * and answers what is no HTTP, as Balsa's servers do.
+ * A raw socket server that sends the same response on every connection. Like Balsa, and unlike the JDK's HTTP server,
+ * it sends a TLS alert when a handshake fails, and responds to input that is not HTTP.
  */
 final class OneAnswer implements AutoCloseable {
     private final ServerSocket socket;
-    private final String answer;
+    private final String response;
     private final AtomicInteger answered = new AtomicInteger();
 
-    /** Plain without {@code tls}. */
-    OneAnswer(String answer, @Nullable FakeTls tls) throws IOException {
-        this.answer = answer;
+    /** @param tls the TLS settings, or null for plaintext */
+    OneAnswer(String response, @Nullable FakeTls tls) throws IOException {
+        this.response = response;
         if (tls == null) {
             socket = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
         } else {
@@ -45,12 +45,12 @@ final class OneAnswer implements AutoCloseable {
                 InputStream in = connection.getInputStream();
                 if (in.read(new byte[4 << 10]) > 0) {
                     answered.incrementAndGet();
-                    connection.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+                    connection.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
                     connection.shutdownOutput();
-                    in.transferTo(OutputStream.nullOutputStream()); // Unread bytes would cut the answer off.
+                    in.transferTo(OutputStream.nullOutputStream()); // Unread input would cause a TCP reset.
                 }
             } catch (IOException noHandshake) {
-                // Its client was told.
+                // The client has received a TLS alert.
             }
         }
     }

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import java.time.Duration;
 
-/** A transaction as it is sent, for tests of those who read it. */
+/** Exposes the client's encoding of a transaction to the server's tests. */
 public final class SentTxn {
     private static final CallOptions OPTIONS =
             new CallOptions(Duration.ofSeconds(5), Consistency.LINEARIZABLE, null, null, null, () -> 0);

@@ -14,28 +14,33 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** An authority and certificates of it, which the JDK's keytool makes in a directory of the test. */
+/** Generates a CA and certificates in a test directory, using the JDK's keytool. */
 final class TestCertificates {
     static final String PASSWORD = "of a test";
 
     private final Path directory;
     private final Path store;
 
-    /** With the authority {@code ca}. */
+    /** Creates a key store with a CA under the alias {@code ca}. */
     TestCertificates(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         this.store = directory.resolve("store.p12");
         make("ca", "-ext", "bc:c=ca:true");
     }
 
-    /** One for {@code hosts}, like {@code ip:127.0.0.1}, that the authority has signed; with {@code more} for keytool. */
+    /**
+     * Issues a certificate signed by the CA.
+     *
+     * @param hosts the subject alternative names, such as {@code ip:127.0.0.1}
+     * @param more additional keytool options
+     */
     void issue(String name, String hosts, String... more) throws IOException, InterruptedException {
         List<String> options = new ArrayList<>(List.of("-signer", "ca", "-ext", "san=" + hosts));
         options.addAll(List.of(more));
         make(name, options.toArray(String[]::new));
     }
 
-    /** One that only itself has signed. */
+    /** Generates a key pair and a certificate, which is self-signed unless {@code more} names a signer. */
     void make(String name, String... more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -60,9 +65,9 @@ final class TestCertificates {
                 PASSWORD));
         command.addAll(List.of(more));
         Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (keytool.waitFor() != 0) {
-            throw new IOException("keytool: " + said);
+            throw new IOException("keytool: " + output);
         }
     }
 
@@ -74,12 +79,12 @@ final class TestCertificates {
         return keys;
     }
 
-    /** A file with that certificate. */
+    /** Writes the named certificate to a PEM file. */
     Path pem(String name) throws IOException, GeneralSecurityException {
         return write(name + ".pem", "CERTIFICATE", open().getCertificate(name).getEncoded());
     }
 
-    /** A file with its key. */
+    /** Writes the named certificate's private key to a PEM file. */
     Path key(String name) throws IOException, GeneralSecurityException {
         return write(
                 name + "-key.pem",

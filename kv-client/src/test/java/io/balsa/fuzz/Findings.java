@@ -7,17 +7,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Inputs for which a parser was wrong, as files: a directory for each test, in the module that has it. */
+/** Stores the inputs that made a fuzz test fail, in one directory per test. */
 final class Findings {
-    private static final Path KEPT = Path.of("src/test/resources/fuzz");
-    /** Where a test leaves what it finds: it changes no sources. */
+    private static final Path REGRESSIONS = Path.of("src/test/resources/fuzz");
+    /** The directory for new failing inputs, outside the source tree. */
     private static final Path NEW = Path.of("target/fuzz");
 
     private Findings() {}
 
-    /** Those that every run of the test tries again, in the order of their names. */
+    /** Returns the test's regression inputs, sorted by name. */
     static List<Path> of(Class<?> test) throws IOException {
-        Path directory = KEPT.resolve(test.getSimpleName());
+        Path directory = REGRESSIONS.resolve(test.getSimpleName());
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

@@ -7,14 +7,17 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What must hold of a parser for any input. Its class has a constructor without parameters, and keeps nothing between two inputs. */
+/**
+ * The properties that a parser must satisfy for any input. Implementations need a no-argument constructor, and must
+ * keep no state between inputs.
+ */
 public interface FuzzTest {
-    /** Good inputs, one of each form that the parser knows, from which others are drawn. */
+    /** Returns the seed corpus: one valid input for each form that the parser accepts. */
     List<byte[]> examples() throws Exception;
 
     /**
-     * Gives the parser one input. Whatever this throws is a bug that was found, so it catches what the parser is said to throw. What
-     * the calling thread allocates and computes is held to {@link Trial the input's size} besides.
+     * Parses one input. Any exception counts as a failure, so this method must catch the parser's documented
+     * exceptions. {@link Trial} also limits the calling thread's allocations and CPU time.
      */
     void check(byte[] input) throws Exception;
 
@@ -35,7 +38,10 @@ public interface FuzzTest {
         }
     }
 
-    /** The same inputs each time, so that a build fails by its own change. Others: {@code kv-server/fuzz}, or another seed. */
+    /**
+     * Uses a fixed seed, so that unrelated changes cannot fail the build. {@code kv-server/fuzz} explores further
+     * inputs.
+     */
     @Test
     @Randomized
     default void mutatedExamplesCauseNoFailure() throws Exception {
@@ -44,15 +50,15 @@ public interface FuzzTest {
         Trial trial = new Trial(this);
         List<byte[]> examples = examples();
         for (byte[] example : examples) {
-            search(trial, example);
+            runAndSaveFailure(trial, example);
         }
         Mutations mutations = new Mutations(examples, seed);
         for (int left = RandomInputs.count(mutations(), 5 * mutations()); left > 0; left--) {
-            search(trial, mutations.next());
+            runAndSaveFailure(trial, mutations.next());
         }
     }
 
-    private void search(Trial trial, byte[] input) throws IOException {
+    private void runAndSaveFailure(Trial trial, byte[] input) throws IOException {
         try {
             trial.run(input);
         } catch (Exception | AssertionError found) {

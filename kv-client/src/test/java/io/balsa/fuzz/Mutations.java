@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Draws inputs: good ones that were changed in a few places. The same seed draws the same ones. */
+/** Generates fuzz inputs by applying a few random mutations to valid examples. The seed determines the sequence. */
 final class Mutations {
     private static final int CHANGES_MAX = 5;
     private static final int PIECE_BYTES_MAX = 32;
     private static final int INPUT_BYTES_MAX = 1 << 16;
 
-    /** Where lengths, signs and characters go wrong. */
-    private static final long[] NUMBERS = {
+    /** Values that often expose errors in handling lengths, signs and character encodings. */
+    private static final long[] BOUNDARY_VALUES = {
         0,
         1,
         -1,
@@ -44,7 +44,7 @@ final class Mutations {
     byte[] next() {
         byte[] input = example().clone();
         for (int left = 1 + random.nextInt(CHANGES_MAX); left > 0; left--) {
-            input = changed(input);
+            input = mutate(input);
         }
         return input.length > INPUT_BYTES_MAX ? Arrays.copyOf(input, INPUT_BYTES_MAX) : input;
     }
@@ -53,7 +53,7 @@ final class Mutations {
         return examples.get(random.nextInt(examples.size()));
     }
 
-    private byte[] changed(byte[] input) {
+    private byte[] mutate(byte[] input) {
         int at = random.nextInt(input.length + 1);
         int to = Math.min(input.length, at + random.nextInt(PIECE_BYTES_MAX));
         byte[] piece = Arrays.copyOfRange(input, at, to);
@@ -63,7 +63,7 @@ final class Mutations {
                 replaced(input, at, at + 1, new byte[] {
                     (byte) (at < input.length ? input[at] ^ (1 << random.nextInt(8)) : 0)
                 });
-            case 2 -> number(input, at);
+            case 2 -> withBoundaryValue(input, at);
             case 3 -> replaced(input, at, to, new byte[0]);
             case 4 -> replaced(input, at, at, piece);
             case 5 -> replaced(input, random.nextInt(input.length + 1), 0, piece);
@@ -72,9 +72,9 @@ final class Mutations {
         };
     }
 
-    /** Of one to eight bytes, in either order. */
-    private byte[] number(byte[] input, int at) {
-        long number = NUMBERS[random.nextInt(NUMBERS.length)];
+    /** Overwrites one to eight bytes with a boundary value, in either byte order. */
+    private byte[] withBoundaryValue(byte[] input, int at) {
+        long number = BOUNDARY_VALUES[random.nextInt(BOUNDARY_VALUES.length)];
         byte[] bytes = new byte[1 << random.nextInt(4)];
         boolean bigEndian = random.nextBoolean();
         for (int i = 0; i < bytes.length; i++) {
@@ -83,14 +83,14 @@ final class Mutations {
         return replaced(input, at, at + bytes.length, bytes);
     }
 
-    /** Goes on with the end of another one. */
+    /** Replaces the end of the input with the end of a random example. */
     private byte[] spliced(byte[] input, int at) {
         byte[] other = example();
         int from = random.nextInt(other.length + 1);
         return replaced(input, at, input.length, Arrays.copyOfRange(other, from, other.length));
     }
 
-    /** @param to what is not behind {@code from} counts as that */
+    /** Replaces the bytes from {@code from} to {@code to} with {@code piece}, or inserts it if {@code to <= from}. */
     private static byte[] replaced(byte[] input, int from, int to, byte[] piece) {
         int rest = Math.min(input.length, Math.max(from, to));
         byte[] replaced = Arrays.copyOf(input, from + piece.length + input.length - rest);

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What Jazzer calls: it looks for these two methods. */
+/** The Jazzer fuzz target. Jazzer finds its two public methods by name. */
 public final class Search {
-    /** What Jazzer hooks into comparisons allocates many times what they do. */
+    /** Raises the allocation limit, because Jazzer's comparison hooks allocate heavily. */
     private static final int HOOKS_FACTOR = 32;
 
     private static @Nullable Trial trial;
@@ -16,9 +16,9 @@ public final class Search {
     private Search() {}
 
     /**
-     * Called once, before anything else.
+     * Creates the test and writes its seed corpus.
      *
-     * @param arguments the test's class, and a directory that its examples are to be written to
+     * @param arguments the test's class name and the corpus directory
      */
     public static void fuzzerInitialize(String[] arguments) throws Exception {
         Constructor<?> constructor = Class.forName(arguments[0]).getDeclaredConstructor();
@@ -35,7 +35,7 @@ public final class Search {
         }
     }
 
-    /** Called for each input. Whatever it throws is something that was found. */
+    /** Checks one input. Jazzer reports any exception as a finding. */
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
         Objects.requireNonNull(trial).run(input);
     }

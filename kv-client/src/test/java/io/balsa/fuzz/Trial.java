@@ -5,14 +5,14 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a test on one input after the other, and holds it to what an input of that size may cost. Classes that are loaded and code
- * that is compiled cost something, too, so the least of a few runs counts. Used by one thread.
+ * Runs a fuzz test on an input, with allocation and CPU limits that grow with the input's size. An input that exceeds
+ * them is retried a few times, to exclude class loading and JIT compilation. Not thread-safe.
  */
 final class Trial {
     private static final int RUNS_MAX = 4;
-    private static final long BYTES_FREE = 4 << 20;
+    private static final long BASE_BYTES = 4 << 20;
     private static final long BYTES_PER_BYTE = 1 << 10;
-    private static final long NANOS_FREE = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BASE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long NANOS_PER_BYTE = TimeUnit.MICROSECONDS.toNanos(10);
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -25,15 +25,15 @@ final class Trial {
         this(test, 1);
     }
 
-    /** One that lets the test allocate so many times as much. */
+    /** @param bytesFactor multiplies the allocation limit */
     Trial(FuzzTest test, int bytesFactor) {
         this.test = test;
         this.bytesFactor = bytesFactor;
     }
 
     void run(byte[] input) throws Exception {
-        long bytesMax = bytesFactor * (BYTES_FREE + BYTES_PER_BYTE * input.length);
-        long nanosMax = NANOS_FREE + NANOS_PER_BYTE * input.length;
+        long bytesMax = bytesFactor * (BASE_BYTES + BYTES_PER_BYTE * input.length);
+        long nanosMax = BASE_NANOS + NANOS_PER_BYTE * input.length;
         for (int run = 1; ; run++) {
             long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
             long nanosBefore = THREADS.getCurrentThreadCpuTime();
@@ -44,8 +44,8 @@ final class Trial {
                 return;
             }
             if (run == RUNS_MAX) {
-                throw new AssertionError("for " + input.length + " bytes it has allocated " + bytes
-                        + " bytes and computed for " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
+                throw new AssertionError("an input of " + input.length + " bytes allocated " + bytes
+                        + " bytes and used the CPU for " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
             }
         }
     }

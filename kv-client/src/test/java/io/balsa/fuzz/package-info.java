@@ -1,11 +1,9 @@
 /**
- * Whatever bytes there are, given to our own parsers. A parser has a {@link io.balsa.fuzz.FuzzTest} beside it, which says what must
- * hold for any input. It is run in two ways:
+ * Fuzzing of Balsa's parsers. Each parser has a {@link io.balsa.fuzz.FuzzTest} that defines what must hold for any
+ * input.
  *
- * <ul>
- *   <li>as a test, on the inputs that were found before ({@code src/test/resources/fuzz/}) and on a second's worth of random changes;
- *   <li>by {@code kv-server/fuzz}, for as long as one likes, on what Jazzer draws from the branches that earlier inputs have reached.
- * </ul>
+ * <p>As a JUnit test, it runs on the regression inputs in {@code src/test/resources/fuzz/} and on a fixed number of
+ * random mutations. {@code kv-server/fuzz} runs it with coverage-guided inputs from Jazzer.
  */
 @NullMarked
 package io.balsa.fuzz;

@@ -18,15 +18,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch over HTTP, read as the HTML standard says that an event stream is, or a line at a time. The answer's header and each event are
- * held against the OpenAPI document.
+ * Reads a watch as server-sent events or NDJSON, and validates the headers and each event against the OpenAPI document.
  */
 public final class EventReader implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A server-sent event. {@code id} is the last event id of the stream so far, or empty. */
     public record Event(String id, String type, JsonNode data) {
-        /** As in {@code put 57 a=x}, with a plus behind it where more follows. */
+        /** Formats the event like {@code put 57 a=x}, with a trailing plus sign if its {@code more} flag is set. */
         @Override
         public String toString() {
             String what = data.has("value")
@@ -67,12 +66,12 @@ public final class EventReader implements AutoCloseable {
         lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
     }
 
-    /** What came before the body. */
+    /** Returns the response's status and headers. */
     public Answer head() {
         return new Answer(response.statusCode(), response.headers().map(), new byte[0]);
     }
 
-    /** The next event; null: the stream has ended. */
+    /** Returns the next event, or null at the end of the stream. */
     public @Nullable Event next() {
         try {
             String line = lines.readLine();
@@ -89,7 +88,7 @@ public final class EventReader implements AutoCloseable {
                 } else if (line.startsWith("data: ")) {
                     data.append(data.isEmpty() ? "" : "\n").append(line.substring(6));
                 } else if (!line.isEmpty() && !line.startsWith("retry: ")) {
-                    throw new AssertionError("no line of an event: " + line);
+                    throw new AssertionError("invalid line in an event stream: " + line);
                 }
                 line = lines.readLine();
             }
@@ -112,7 +111,7 @@ public final class EventReader implements AutoCloseable {
         return new Event(id, data.path("type").asText(), data);
     }
 
-    /** The next events, as {@link Event#toString} has them. */
+    /** Returns the next {@code count} events, formatted by {@link Event#toString}. */
     public List<String> next(int count) {
         List<String> events = new ArrayList<>();
         for (int i = 0; i < count; i++) {

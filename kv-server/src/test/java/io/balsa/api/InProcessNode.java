@@ -41,8 +41,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of one: a real state machine that applies every command at once, on a thread of its own, and can be told to
- * refuse, to lose a write's outcome, or to hold its answers back.
+ * A {@link Node} without Raft that applies commands to a real state machine on a dedicated thread. Tests can make it
+ * reject requests, lose write outcomes or delay responses.
  */
 public final class InProcessNode implements Node, AutoCloseable {
     public static final NodeId OWN = new NodeId(1);
@@ -50,7 +50,7 @@ public final class InProcessNode implements Node, AutoCloseable {
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(daemon());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon());
-    /** Added to the clock that watches go by. */
+    /** Added to the watches' clock. */
     public final AtomicLong laterMillis = new AtomicLong();
 
     public final Watches watches =
@@ -59,7 +59,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
 
-    /** The newest that all members support. */
+    /** The highest command version that all members support. */
     public volatile int commandVersion = CommandCodec.VERSION;
 
     private long index;
@@ -95,7 +95,7 @@ public final class InProcessNode implements Node, AutoCloseable {
         };
     }
 
-    /** Back to normal: this server leads and answers. */
+    /** Clears the injected failures, and makes this node the leader again. */
     public void heal() {
         refusal = null;
         uncertainty = null;
@@ -120,14 +120,14 @@ public final class InProcessNode implements Node, AutoCloseable {
         });
     }
 
-    /** Writes are applied, but their outcome does not reach the client. */
+    /** Makes the node apply writes but report their outcome as unknown. */
     public void loseOutcomes(Uncertainty reason) {
         uncertainty = reason;
     }
 
-    /** The next changes of membership are answered by this. */
-    void answerChanges(BiFunction<MembershipChange, Long, ChangeResult> answer) {
-        changeResult = answer;
+    /** Sets the function that computes the results of membership changes. */
+    void answerChanges(BiFunction<MembershipChange, Long, ChangeResult> response) {
+        changeResult = response;
     }
 
     public void membership(Membership next) {
@@ -138,17 +138,17 @@ public final class InProcessNode implements Node, AutoCloseable {
         return membership;
     }
 
-    /** Calls fail with an exception that is a bug. */
+    /** Makes calls throw an unexpected exception, to simulate a bug. */
     public void breakDown() {
         broken = true;
     }
 
-    /** From now on reads by lease find one. */
+    /** Lets lease reads use the lease instead of falling back to linearizable reads. */
     public void takeLease() {
         holdsLease = true;
     }
 
-    /** Answers wait until {@link #release}. */
+    /** Delays responses until {@link #release}. */
     public void hold() {
         run(() -> holding = true);
     }
@@ -162,25 +162,25 @@ public final class InProcessNode implements Node, AutoCloseable {
         });
     }
 
-    /** The thread of the last call. */
+    /** Returns the thread that submitted the last read or write. */
     @Nullable
     Thread caller() {
         return caller;
     }
 
-    /** How many commands were handed to this node. */
+    /** Returns the number of commands submitted to this node. */
     public long writes() {
         run(() -> {});
         return writes;
     }
 
-    /** Of the last write that may have been tried before; -1: there was none. */
+    /** Returns the {@code since} revision of the last write that had one, or -1. */
     public long lastSince() {
         run(() -> {});
         return lastSince;
     }
 
-    /** How many queries were handed to this node. */
+    /** Returns the number of queries submitted to this node. */
     long reads() {
         run(() -> {});
         return reads;
@@ -209,13 +209,13 @@ public final class InProcessNode implements Node, AutoCloseable {
             throw new IllegalStateException("the node is broken, as the test asked");
         }
         thread.execute(() -> {
-            WriteResult result = written(command);
-            answer(() -> reply.accept(result));
+            WriteResult result = applyNow(command);
+            respond(() -> reply.accept(result));
         });
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
-    private WriteResult written(ByteBuffer command) {
+    private WriteResult applyNow(ByteBuffer command) {
         writes++;
         Refusal reason = refusal;
         if (reason != null) {
@@ -229,7 +229,7 @@ public final class InProcessNode implements Node, AutoCloseable {
         leases = machine.leases();
         revision = machine.revision();
         watches.stateAdvanced(revision);
-        List.copyOf(lockWaits.keySet()).forEach(lease -> answerWait(lease, false));
+        List.copyOf(lockWaits.keySet()).forEach(lease -> completeLockWait(lease, false));
         Uncertainty lost = uncertainty;
         return lost != null ? new WriteResult.Unknown(lost, leader, 7) : new WriteResult.Applied(outcome, index, 7);
     }
@@ -262,7 +262,7 @@ public final class InProcessNode implements Node, AutoCloseable {
             ReadResult result = reason != null && consistency != Consistency.STALE
                     ? new ReadResult.Refused(reason, leader, 7)
                     : new ReadResult.Served(machine.query(query), served, leader, 7);
-            answer(() -> reply.accept(result));
+            respond(() -> reply.accept(result));
         });
     }
 
@@ -275,41 +275,40 @@ public final class InProcessNode implements Node, AutoCloseable {
                 return;
             }
             lockWaits.put(lease, reply);
-            answerWait(lease, false);
+            completeLockWait(lease, false);
             ScheduledFuture<?> unused = timer.schedule(
-                    () -> thread.execute(() -> answerWait(lease, true)), timeoutMillis, TimeUnit.MILLISECONDS);
+                    () -> thread.execute(() -> completeLockWait(lease, true)), timeoutMillis, TimeUnit.MILLISECONDS);
         });
     }
 
-    private void answerWait(long lease, boolean timeIsOver) {
-        QueryResult.QueueEntry place = (QueryResult.QueueEntry) machine.query(new Query.QueueEntry(lease));
-        Consumer<ReadResult> reply = timeIsOver || !place.waits() ? lockWaits.remove(lease) : null;
+    private void completeLockWait(long lease, boolean timedOut) {
+        QueryResult.QueueEntry entry = (QueryResult.QueueEntry) machine.query(new Query.QueueEntry(lease));
+        Consumer<ReadResult> reply = timedOut || !entry.waits() ? lockWaits.remove(lease) : null;
         if (reply != null) {
-            reply.accept(new ReadResult.Served(place, Consistency.LINEARIZABLE, leader, 7));
+            reply.accept(new ReadResult.Served(entry, Consistency.LINEARIZABLE, leader, 7));
         }
     }
 
-    /** Clients that wait for a lock. */
+    /** Returns the number of requests that are waiting for a lock. */
     public int lockWaits() {
         int[] size = {0};
         run(() -> size[0] = lockWaits.size());
         return size[0];
     }
 
-    /** So much time passes for leases. */
     public void pass(int millis) {
-        run(() -> written(CommandCodec.encode(new LeaseCommand.Elapsed(millis))));
+        run(() -> applyNow(CommandCodec.encode(new LeaseCommand.Elapsed(millis))));
     }
 
-    private void answer(Runnable answer) {
+    private void respond(Runnable response) {
         if (holding) {
-            held.add(answer);
+            held.add(response);
         } else {
-            answer.run();
+            response.run();
         }
     }
 
-    /** The API's transfers go through its own port. */
+    /** Always fails: the API uses {@code LeaderTransfer} instead. */
     @Override
     public void transferLeadership(@Nullable NodeId target, Consumer<Boolean> reply) {
         reply.accept(false);
@@ -335,15 +334,15 @@ public final class InProcessNode implements Node, AutoCloseable {
 
     @Override
     public NodeStatus status() {
-        NodeId leads = leader;
-        boolean own = OWN.equals(leads);
+        NodeId currentLeader = leader;
+        boolean own = OWN.equals(currentLeader);
         List<NodeStatus.Member> members = new ArrayList<>();
         members.add(new NodeStatus.Member(OWN, own ? 12 : 0, own ? 0 : -1));
         members.add(new NodeStatus.Member(OTHER, own ? 10 : 0, own ? 3 : -1));
         members.add(new NodeStatus.Member(new NodeId(3), own ? 9 : 0, own ? 40 : -1));
         return new NodeStatus(
                 OWN,
-                new NodeStatus.Leadership(own ? "leader" : "follower", 7, leads, 1),
+                new NodeStatus.Leadership(own ? "leader" : "follower", 7, currentLeader, 1),
                 new NodeStatus.Log(1, lastIndex, appliedIndex, 0),
                 new NodeStatus.State(appliedIndex, appliedIndex, revision, leases, 0, 0),
                 NodeStatus.Pending.NONE,

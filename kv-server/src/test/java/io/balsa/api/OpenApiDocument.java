@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** The served OpenAPI document as a judge: does an answer look as the document says, and was all of it seen? */
+/** Validates responses against the OpenAPI document, and tracks which documented responses the tests have covered. */
 public final class OpenApiDocument {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> METHODS = Set.of("get", "put", "post", "delete");
-    /** Every answer may have these; they are HTTP's own. */
-    private static final Set<String> PLAIN_HEADERS =
+    /** Standard HTTP headers, which need no documentation. */
+    private static final Set<String> STANDARD_HEADERS =
             Set.of("content-type", "content-length", "transfer-encoding", "connection", "date");
 
     // Shared, because parsing and compiling cost more than most tests.
@@ -41,7 +41,7 @@ public final class OpenApiDocument {
         }
     }
 
-    /** Fails unless the document describes this answer: status, headers, content type and JSON. */
+    /** Fails unless the response's status, headers, content type and body match the document. */
     void check(String method, String template, int status, Map<String, List<String>> headers, byte[] body) {
         String effective = method.equals("HEAD") ? "get" : method.toLowerCase(Locale.ROOT);
         JsonNode operation = ROOT.path("paths").path(template).path(effective);
@@ -59,17 +59,17 @@ public final class OpenApiDocument {
         checkBody(method, response, headers, body);
     }
 
-    /** Fails unless the document has such an event in the streams of {@code media} that are answered there. */
+    /** Fails unless a streamed event matches the path's schema for this media type. */
     void checkEvent(String template, String media, JsonNode event) {
-        JsonNode answer = resolve(
+        JsonNode response = resolve(
                 ROOT.path("paths").path(template).path("get").path("responses").path("200"));
-        JsonNode schema = answer.path("content").path(media).path("schema");
+        JsonNode schema = response.path("content").path(media).path("schema");
         assertThat(schema.isMissingNode()).as("%s is documented", media).isFalse();
         validate(schema, event, "the event");
     }
 
     private void checkHeaders(JsonNode response, Map<String, List<String>> headers) {
-        Set<String> documented = new TreeSet<>(PLAIN_HEADERS);
+        Set<String> documented = new TreeSet<>(STANDARD_HEADERS);
         response.path("headers").properties().forEach(entry -> {
             String name = entry.getKey().toLowerCase(Locale.ROOT);
             documented.add(name);
@@ -88,7 +88,7 @@ public final class OpenApiDocument {
     private void checkBody(String method, JsonNode response, Map<String, List<String>> headers, byte[] body) {
         JsonNode content = response.path("content");
         if (content.isMissingNode()) {
-            assertThat(body).as("an answer without content").isEmpty();
+            assertThat(body).as("the body of a response documented as empty").isEmpty();
             return;
         }
         String type = headers.getOrDefault("content-type", List.of("")).get(0);
@@ -125,7 +125,7 @@ public final class OpenApiDocument {
         return reference.isMissingNode() ? node : ROOT.at(reference.asText().substring(1));
     }
 
-    /** Everything documented for which no answer was checked. */
+    /** Returns the documented responses that no test has produced. */
     Set<String> unseen() {
         Set<String> unseen = new TreeSet<>();
         ROOT.path("paths")
@@ -143,7 +143,7 @@ public final class OpenApiDocument {
         return unseen;
     }
 
-    /** The methods of a path, in upper case. */
+    /** Returns the documented HTTP methods of a path, in upper case. */
     public Set<String> methods(String template) {
         Set<String> methods = new TreeSet<>();
         ROOT.path("paths").path(template).fieldNames().forEachRemaining(name -> {

@@ -5,7 +5,7 @@ import io.balsa.node.SnapshotEncoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Backups of a state with some records, one at a time. */
+/** Serves backups of generated records, one backup at a time. */
 final class TestBackups implements Backups {
     static final int RECORDS = 20_000;
 
@@ -26,14 +26,14 @@ final class TestBackups implements Backups {
             return null;
         }
         busy = true;
-        return new OfNothing();
+        return new GeneratedBackup();
     }
 
     private synchronized void closed() {
         busy = false;
     }
 
-    private final class OfNothing implements Reading, SnapshotEncoder.Source {
+    private final class GeneratedBackup implements Reading, SnapshotEncoder.Source {
         private final SnapshotEncoder encoder = new SnapshotEncoder(this, 57, 64 << 10);
         private int records;
 

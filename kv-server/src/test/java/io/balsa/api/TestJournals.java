@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** What servers of a cluster know of elections, without the servers. Each answers on a thread of its own. */
+/** Fake election journals of a cluster. Each peer responds on a separate thread. */
 public final class TestJournals implements ElectionJournals {
     public volatile List<Election> own = List.of();
-    /** By server; who is not here cannot be reached. */
+    /** The peers' journals. A peer without an entry is unreachable. */
     public final Map<NodeId, List<Election>> others = new ConcurrentHashMap<>();
 
     @Override
@@ -21,15 +21,13 @@ public final class TestJournals implements ElectionJournals {
     }
 
     @Override
-    public void queryPeer(NodeId peer, JournalQuery question, Consumer<Result> reply) {
+    public void queryPeer(NodeId peer, JournalQuery query, Consumer<Result> reply) {
         List<Election> known = others.get(peer);
-        Result answer = known == null
-                ? new Result.Unreachable("it is not connected")
-                : new Result.Known(question.select(known));
-        new Thread(() -> reply.accept(answer), "journal of " + peer).start();
+        Result result =
+                known == null ? new Result.Unreachable("it is not connected") : new Result.Known(query.select(known));
+        new Thread(() -> reply.accept(result), "journal of " + peer).start();
     }
 
-    /** As at first. */
     void clear() {
         own = List.of();
         others.clear();

@@ -20,12 +20,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The other servers of a cluster, without the servers. Each answers on a thread of its own. */
+/** Fakes the other servers of a cluster. Each responds on a separate thread. */
 public final class TestOthers implements RemoteServers {
-    /** What each tells of itself; who is not here cannot be reached. */
+    /** The peers' reports. A peer without an entry is unreachable. */
     public final Map<NodeId, String> reports = new ConcurrentHashMap<>();
 
-    /** Takes the writes that are passed on; null: their answers are lost. */
+    /** The node that receives forwarded writes. If null, the connection is lost before the response. */
     public volatile @Nullable InProcessNode leader;
 
     public volatile @Nullable NodeId asked;
@@ -43,19 +43,19 @@ public final class TestOthers implements RemoteServers {
     @Override
     public void requestReport(NodeId server, Consumer<Result> reply) {
         String report = reports.get(server);
-        Result answer =
+        Result result =
                 report == null ? new Result.Unreachable("it is not connected") : new Result.Reported(utf8(report));
-        Runnable answering = () -> reply.accept(answer);
+        Runnable respond = () -> reply.accept(result);
         synchronized (held) {
             if (holding) {
-                held.add(answering);
+                held.add(respond);
                 return;
             }
         }
-        new Thread(answering, "report of " + server).start();
+        new Thread(respond, "report of " + server).start();
     }
 
-    /** Answers wait until {@link #release}. */
+    /** Delays the reports until {@link #release}. */
     public void hold() {
         synchronized (held) {
             holding = true;
@@ -91,7 +91,6 @@ public final class TestOthers implements RemoteServers {
         return (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Result.Done(new NodeId(3), 8));
     }
 
-    /** As at first. */
     void clear() {
         reports.clear();
         leader = null;

@@ -47,8 +47,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A real server on a free port in front of an {@link InProcessNode}; every answer is held against the OpenAPI document.
- * Registered as an extension it serves all tests of a class, healed after each.
+ * The real HTTP server on a free port, backed by an {@link InProcessNode}. Every response is validated against the
+ * OpenAPI document. As a JUnit extension, it is shared by the tests of a class, and calls {@link #heal} after each.
  */
 public final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCallback {
     public static final String OTHER_URL = "http://127.0.0.1:9";
@@ -64,24 +64,23 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public final OpenApiDocument document = new OpenApiDocument();
     public final AtomicLong turnAgeMillis = new AtomicLong();
     public volatile Vitals vitals = Vitals.INITIAL;
-    /** Stands for the event loop of Raft's turns; null: connections stay where they are. */
+    /** A stand-in for Raft's event loop, or null if write connections are not moved to it. */
     final @Nullable Context raft;
 
-    /** Where {@link #audit} writes. */
     public final Path auditFile = newAuditFile();
 
     public final AuditLog audit = new AuditLog(auditFile, "n1");
     public final HttpServer api;
     public final int port;
 
-    /** What the next transfers of leadership are answered with. */
+    /** Supplies the results of leadership transfers. */
     volatile Supplier<LeaderTransfer.Result> transfer = TestServer::noTarget;
 
-    /** What is found where a new server is said to be. */
+    /** The result of probing a new member's address. */
     volatile MemberProbe.Result found = new MemberProbe.Result.Found("d4");
 
     volatile @Nullable NodeId transferTarget;
-    /** Who says that this server was removed. */
+    /** The peer that has reported this server's removal, or null. */
     public volatile @Nullable NodeId removedBy;
 
     public volatile @Nullable SpaceAlarm shortage;
@@ -98,17 +97,17 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         this(config, instances, true);
     }
 
-    /** @param nativeSockets as a server has them; else the JDK's */
+    /** @param nativeSockets whether to use Netty's native transport, as in production, instead of NIO */
     TestServer(HttpConfig config, int instances, boolean nativeSockets) {
         this(config, instances, nativeSockets, null);
     }
 
-    /** @param tls null: it serves plain HTTP */
+    /** @param tls the TLS settings, or null for plain HTTP */
     TestServer(HttpConfig config, int instances, boolean nativeSockets, @Nullable TlsPort tls) {
         this(open(nativeSockets, 2), open(nativeSockets, 1).getOrCreateContext(), config, instances, tls);
     }
 
-    /** Connections stay on the event loops that have accepted them. */
+    /** Creates a server whose connections stay on the event loops that accepted them. */
     static TestServer withoutRaftsLoop(HttpConfig config, int instances) {
         return new TestServer(open(true, 2), null, config, instances);
     }
@@ -118,7 +117,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 new VertxOptions().setPreferNativeTransport(nativeSockets).setEventLoopPoolSize(eventLoops));
     }
 
-    /** {@link #close} closes {@code vertx}, too, and what {@code raft} belongs to. */
+    /** Takes ownership of {@code vertx} and of the Vert.x instance of {@code raft}. */
     TestServer(Vertx vertx, @Nullable Context raft, HttpConfig config, int instances) {
         this(vertx, raft, config, instances, null);
     }
@@ -189,7 +188,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         return new LeaderTransfer.Result.NoTarget("there is no other server");
     }
 
-    /** As at first, but for what is stored. */
+    /** Clears the injected failures and scripted results, but keeps the stored data. */
     public void heal() {
         node.heal();
         shortage = null;
@@ -216,7 +215,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** An answer; {@code headers} have lower-case names. */
+    /** An HTTP response, with header names in lower case. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Answer(int status, Map<String, List<String>> headers, byte[] body) {
         public String header(String name) {
@@ -278,12 +277,12 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     }
 
     private Answer checked(String method, String target, HttpResponse<byte[]> response) {
-        Answer answer = new Answer(response.statusCode(), response.headers().map(), response.body());
-        document.check(method, template(target), answer.status(), answer.headers(), answer.body());
-        return answer;
+        Answer result = new Answer(response.statusCode(), response.headers().map(), response.body());
+        document.check(method, template(target), result.status(), result.headers(), result.body());
+        return result;
     }
 
-    /** The documented path that {@code target} belongs to. */
+    /** Returns the OpenAPI path template that matches a request target. */
     static String template(String target) {
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);

@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
 
-/** A bare connection: it sends exactly the bytes it is told to, as no HTTP client would. */
+/** A raw socket connection, for sending requests that an HTTP client would not produce. */
 public final class Wire implements AutoCloseable {
     private final Socket socket;
 
@@ -18,7 +18,6 @@ public final class Wire implements AutoCloseable {
         this(SocketFactory.getDefault(), port);
     }
 
-    /** @param sockets with TLS, for instance */
     Wire(SocketFactory sockets, int port) throws IOException {
         socket = sockets.createSocket();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
@@ -26,7 +25,7 @@ public final class Wire implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    /** From another address of this machine, as another client. */
+    /** Connects from the given local address, so that the server sees a different client. */
     Wire(String from, int port) throws IOException {
         socket = new Socket();
         socket.bind(new InetSocketAddress(from, 0));
@@ -34,7 +33,7 @@ public final class Wire implements AutoCloseable {
         socket.setSoTimeout(20_000);
     }
 
-    /** Sends text whose every character is one byte. */
+    /** Sends text as ISO 8859-1, one byte per character. */
     public Wire send(String latin1) throws IOException {
         return send(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -45,12 +44,11 @@ public final class Wire implements AutoCloseable {
         return this;
     }
 
-    /** No more will be sent. */
     void endOfSending() throws IOException {
         socket.shutdownOutput();
     }
 
-    /** One whole answer, whose header names its length; empty when the connection ends before. */
+    /** Reads one response, using its Content-Length. If the connection closes early, returns the bytes read so far. */
     public String answer() throws IOException {
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream read = new ByteArrayOutputStream();
@@ -72,7 +70,7 @@ public final class Wire implements AutoCloseable {
         return read.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether the server ends the connection, within the time of the socket, having sent nothing more. */
+    /** Returns whether the server closes the connection before the socket timeout, without sending more data. */
     boolean isClosedByServer() throws IOException {
         try {
             return socket.getInputStream().read() < 0;

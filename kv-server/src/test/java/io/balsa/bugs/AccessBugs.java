@@ -5,7 +5,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** What lets in who has no right, or some servers and not others: a part of {@link BugZoo}. */
+/** Planted bugs that grant access without permission, or make servers disagree about permissions. */
 final class AccessBugs {
     private static final String TABLE = "kv/machine/AccessTable.java";
     private static final String MODEL = "kv.machine.KvModelTest.authorizationDecisionsMatchTheModel";

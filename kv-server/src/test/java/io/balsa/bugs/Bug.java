@@ -3,23 +3,24 @@ package io.balsa.bugs;
 import java.util.List;
 
 /**
- * A planted bug: a patch of the production sources, and what must catch it.
+ * A planted bug: a patch to the production sources, and the checks that must catch it.
  *
- * @param rows of the list of failures in {@code docs/internals/planted-bugs.md}, or a section of the paper or thesis
- * @param detector what runs against the patched server
- * @param properties by any of which it may be caught
- * @param firstSeed where a simulation begins
- * @param seedsMax within how many seeds it is to catch the bug
+ * @param category failure mode numbers from {@code docs/internals/planted-bugs.md}, a section of the Raft paper or
+ *     thesis, or a short description
+ * @param detector the kind of test to run against the patched code
+ * @param properties the properties, scripts or tests, one of which must fail
+ * @param firstSeed the first seed to simulate
+ * @param seedsMax the number of seeds within which the bug must be caught
  */
 public record Bug(
         String name,
-        String rows,
+        String category,
         Detector detector,
         List<String> properties,
         long firstSeed,
         int seedsMax,
         List<Patch> patches) {
-    /** What runs. */
+    /** The kind of test that must catch a bug. {@code HISTORIES} is a simulation without its internal invariants. */
     public enum Detector {
         SIMULATION,
         HISTORIES,
@@ -29,58 +30,62 @@ public record Bug(
     }
 
     /**
-     * A snippet that must be in the file exactly once.
+     * Replaces a snippet that must occur exactly once in the file.
      *
-     * @param file below {@code src/main/java/io/balsa} of the server or the client
+     * @param file the path relative to {@code src/main/java/io/balsa} in the server or the client
      */
     public record Patch(String file, String snippet, String replacement) {}
 
-    static Builder simulated(String name, String rows, String... properties) {
-        return new Builder(name, rows, Detector.SIMULATION, List.of(properties), 1, 100);
+    static Builder simulated(String name, String category, String... properties) {
+        return new Builder(name, category, Detector.SIMULATION, List.of(properties), 1, 100);
     }
 
-    /** Caught by what the clients of a simulation saw, and by nothing else. */
-    static Builder seenByClients(String name, String rows) {
-        return seenByClients(name, rows, "Linearizability");
+    /** Defines a bug that the linearizability check must catch without the simulation's internal invariants. */
+    static Builder seenByClients(String name, String category) {
+        return seenByClients(name, category, "Linearizability");
     }
 
-    static Builder seenByClients(String name, String rows, String... properties) {
-        return new Builder(name, rows, Detector.HISTORIES, List.of(properties), 1, 100);
+    static Builder seenByClients(String name, String category, String... properties) {
+        return new Builder(name, category, Detector.HISTORIES, List.of(properties), 1, 100);
     }
 
-    /** With nobody watching but the servers themselves, who compare their states. */
-    static Builder foundByServers(String name, String rows) {
-        return new Builder(name, rows, Detector.HISTORIES, List.of("NoDivergence"), 1, 100);
+    /** Defines a bug that the servers' own state comparison must catch. */
+    static Builder foundByServers(String name, String category) {
+        return new Builder(name, category, Detector.HISTORIES, List.of("NoDivergence"), 1, 100);
     }
 
-    /** Caught by a script of {@code src/test/resources/raft}. */
-    static Builder scripted(String name, String rows, String script) {
-        return new Builder(name, rows, Detector.SCRIPTS, List.of(script), 0, 0);
+    /** Defines a bug that a script in {@code src/test/resources/raft} must catch. */
+    static Builder scripted(String name, String category, String script) {
+        return new Builder(name, category, Detector.SCRIPTS, List.of(script), 0, 0);
     }
 
-    /** Caught by one of these tests, each like {@code client.LockTest.retriedAcquireDoesNotQueueTwice}. */
-    static Builder tested(String name, String rows, String... tests) {
-        return new Builder(name, rows, Detector.TESTS, List.of(tests), 0, 0);
+    /**
+     * Defines a bug that one of these tests must catch, named like {@code
+     * client.LockTest.retriedAcquireDoesNotQueueTwice}.
+     */
+    static Builder tested(String name, String category, String... tests) {
+        return new Builder(name, category, Detector.TESTS, List.of(tests), 0, 0);
     }
 
-    static Builder partitioned(String name, String rows) {
-        return new Builder(name, rows, Detector.PARTIAL_PARTITIONS, List.of("PartialPartition"), 0, 0);
+    static Builder partitioned(String name, String category) {
+        return new Builder(name, category, Detector.PARTIAL_PARTITIONS, List.of("PartialPartition"), 0, 0);
     }
 
-    /** All but the patches. */
-    record Builder(String name, String rows, Detector detector, List<String> properties, long firstSeed, int seedsMax) {
+    /** A bug definition that {@code by} completes with its patches. */
+    record Builder(
+            String name, String category, Detector detector, List<String> properties, long firstSeed, int seedsMax) {
         Builder within(int seeds) {
-            return new Builder(name, rows, detector, properties, 1, seeds);
+            return new Builder(name, category, detector, properties, 1, seeds);
         }
 
-        /** Where the seeds before it show the bug in another way than is to be shown, or not at all, and would only take time. */
+        /** Skips the earlier seeds, which miss the bug or catch it with an unintended check. */
         Builder from(long seed) {
-            return new Builder(name, rows, detector, properties, seed, seedsMax);
+            return new Builder(name, category, detector, properties, seed, seedsMax);
         }
 
-        /** By this seed alone: it showed the bug when it was no planted one. */
+        /** Runs only this seed, which originally exposed the real bug. */
         Builder at(long seed) {
-            return new Builder(name, rows, detector, properties, seed, 1);
+            return new Builder(name, category, detector, properties, seed, 1);
         }
 
         Bug by(String file, String snippet, String replacement) {
@@ -88,7 +93,7 @@ public record Bug(
         }
 
         Bug by(Patch... patches) {
-            return new Bug(name, rows, detector, properties, firstSeed, seedsMax, List.of(patches));
+            return new Bug(name, category, detector, properties, firstSeed, seedsMax, List.of(patches));
         }
     }
 

@@ -9,20 +9,20 @@ import io.balsa.bugs.Bug.Patch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The planted bugs: what has gone wrong in systems like this one, and what nearly did in this one. */
+/** The catalog of planted bugs, based on failures of similar systems and on mistakes found in Balsa. */
 public final class BugZoo {
     private BugZoo() {}
 
     public static List<Bug> all() {
         List<Bug> bugs = new ArrayList<>();
         bugs.addAll(elections());
-        bugs.addAll(promises());
+        bugs.addAll(durability());
         bugs.addAll(replication());
         bugs.addAll(commits());
         bugs.addAll(reads());
         bugs.addAll(liveness());
         bugs.addAll(limits());
-        bugs.addAll(answers());
+        bugs.addAll(responses());
         bugs.addAll(stateMachine());
         bugs.addAll(TransactionBugs.all());
         bugs.addAll(SnapshotBugs.all());
@@ -84,7 +84,7 @@ public final class BugZoo {
                                 "if (votes.size() >= raft.membership().majority() - 1) {"));
     }
 
-    private static List<Bug> promises() {
+    private static List<Bug> durability() {
         return List.of(
                 simulated("votes and acknowledgements are sent before the write", "2", "DurableBeforeSend")
                         .by(
@@ -348,7 +348,7 @@ public final class BugZoo {
                                 "return !probing;"));
     }
 
-    private static List<Bug> answers() {
+    private static List<Bug> responses() {
         return List.of(
                 simulated(
                                 "a write gets the result of another entry at its index",
@@ -439,7 +439,7 @@ public final class BugZoo {
                                                 + "        return queries.slice(query, workMax);")));
     }
 
-    /** Some of the above once more, with all checks but the clients' own switched off. */
+    /** Returns bugs that are run again with only the client-side checks enabled. */
     private static List<Bug> histories() {
         return List.of(
                 seenByClients("(seen by clients) a deposed leader serves reads without a quorum", "26")

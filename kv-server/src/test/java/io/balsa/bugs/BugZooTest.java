@@ -18,7 +18,7 @@ class BugZooTest {
     }
 
     private static void hunt(Bug bug) throws Exception {
-        BugHunt.Catch caught = new BugHunt(bug, Runtime.getRuntime().availableProcessors()).run();
+        BugRunner.Detection caught = new BugRunner(bug, Runtime.getRuntime().availableProcessors()).run();
         if (caught == null) {
             throw new AssertionError("'" + bug + "' got away: not caught by " + bug.properties() + " within "
                     + bug.seedsMax() + " seeds");

@@ -4,7 +4,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** What makes a client believe in a lease or a lock that it has not, or hold up others: a part of {@link BugZoo}. */
+/** Planted bugs that make a client rely on a lost lease or lock, or block other clients. */
 final class ClientBugs {
     private static final String LEASE = "client/RenewingLease.java";
     private static final String COMMAND_TEST = "process.LockCommandTest.";

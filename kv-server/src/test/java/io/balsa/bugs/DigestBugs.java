@@ -6,7 +6,7 @@ import static io.balsa.bugs.Bug.simulated;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** The planted bugs of comparing states, and some that the servers find by it themselves: a part of {@link BugZoo}. */
+/** Planted bugs in the comparison of state hashes, and bugs that this comparison must detect. */
 final class DigestBugs {
     private DigestBugs() {}
 

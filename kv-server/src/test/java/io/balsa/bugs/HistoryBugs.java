@@ -5,7 +5,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** Mistakes in recording, bounding and reading history: a part of {@link BugZoo}. */
+/** Planted bugs in recording, trimming and reading history. */
 final class HistoryBugs {
     private static final String BLOCKS = "kv/machine/HistoryBlocks.java";
     private static final String HISTORY = "kv/machine/History.java";

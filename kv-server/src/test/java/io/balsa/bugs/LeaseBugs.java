@@ -6,7 +6,7 @@ import static io.balsa.bugs.Bug.simulated;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** What makes a lease a lie: a part of {@link BugZoo}. */
+/** Planted bugs that make lease reads stale. */
 final class LeaseBugs {
     private static final String LEASE = "raft/ReadLease.java";
     private static final String LEASES = "raft/ReadLeases.java";

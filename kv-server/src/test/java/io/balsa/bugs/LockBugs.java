@@ -7,7 +7,7 @@ import static io.balsa.bugs.Bug.tested;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** What gives a lock to two, or to nobody: a part of {@link BugZoo}. */
+/** Planted bugs in mutual exclusion, fencing and lock queues. */
 final class LockBugs {
     private static final String MACHINE = "kv/machine/KvStateMachine.java";
     private static final String CONTRACT = "api.lease.LockContractTest.";

@@ -5,7 +5,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** Bugs in the handling of a follower that has lost the end of its log: a part of {@link BugZoo}. */
+/** Planted bugs in the handling of a follower that has lost the end of its log. */
 final class LogLossBugs {
     private static final String CATEGORY = "lost log";
     private static final String REJOIN_TEST = "raft.LogLossTest.followerIsToldAndRejoinsWithANewDirectory";

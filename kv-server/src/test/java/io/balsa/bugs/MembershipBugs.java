@@ -6,7 +6,7 @@ import static io.balsa.bugs.Bug.simulated;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** What goes wrong when servers come and go, and when disks are wiped. */
+/** Planted bugs in membership changes and in the handling of wiped disks. */
 final class MembershipBugs {
     private static final String CHANGES = "raft/MembershipChanges.java";
 

@@ -26,13 +26,13 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The server with one planted bug: its patched sources, compiled in memory and loaded with everything around them. */
+/** The production code with one planted bug, compiled in memory and loaded by a separate class loader. */
 final class Mutant {
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java/io/balsa"), Path.of("../kv-client/src/main/java/io/balsa"));
 
-    /** But for those of a test, which may be any. */
-    private static final List<String> OWN_PACKAGES = List.of(
+    /** The packages that simulations and scripts need reloaded. For JUnit tests, all of Balsa is reloaded. */
+    private static final List<String> RELOADED_PACKAGES = List.of(
             "io.balsa.raft.",
             "io.balsa.node.",
             "io.balsa.leadership.",
@@ -56,13 +56,13 @@ final class Mutant {
     private final Loader loader;
     private @Nullable Path directory;
 
-    /** Compiles; throws AssertionError when a snippet is not there, or the patched source is no Java. */
+    /** @throws AssertionError if a patch does not apply or compile */
     Mutant(Bug bug) throws IOException {
         patched = compile(bug, patchedSources(bug));
-        loader = new Loader(patched, bug.detector() == Bug.Detector.TESTS ? List.of("io.balsa.") : OWN_PACKAGES);
+        loader = new Loader(patched, bug.detector() == Bug.Detector.TESTS ? List.of("io.balsa.") : RELOADED_PACKAGES);
     }
 
-    /** Returns the patched sources by file; throws AssertionError when a snippet is not there exactly once. */
+    /** Returns the patched sources by file. Throws {@link AssertionError} unless each snippet occurs exactly once. */
     static Map<String, String> patchedSources(Bug bug) throws IOException {
         Map<String, String> sources = new TreeMap<>();
         for (Bug.Patch patch : bug.patches()) {
@@ -73,7 +73,7 @@ final class Mutant {
             int at = source.indexOf(patch.snippet());
             if (at < 0 || source.indexOf(patch.snippet(), at + 1) >= 0) {
                 throw new AssertionError("the bug '" + bug + "' patches a snippet that is not in " + patch.file()
-                        + " exactly once; move the patch along with the source:\n" + patch.snippet());
+                        + " exactly once; update the patch to match the source:\n" + patch.snippet());
             }
             sources.put(patch.file(), source.replace(patch.snippet(), patch.replacement()));
         }
@@ -92,21 +92,21 @@ final class Mutant {
     private static synchronized Map<String, byte[]> compile(Bug bug, Map<String, String> sources) {
         List<JavaFileObject> units = new ArrayList<>();
         sources.forEach((file, source) -> units.add(new Source(file, source)));
-        StringWriter complaints = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         Output output = new Output(FILES);
-        boolean compiled =
-                COMPILER.getTask(complaints, output, null, OPTIONS, null, units).call();
+        boolean compiled = COMPILER.getTask(diagnostics, output, null, OPTIONS, null, units)
+                .call();
         if (!compiled) {
-            throw new AssertionError("the bug '" + bug + "' does not compile:\n" + complaints);
+            throw new AssertionError("the bug '" + bug + "' does not compile:\n" + diagnostics);
         }
         return output.classes();
     }
 
-    /** Calls a public static method of one of the patched server's classes; its AssertionError comes out as it is. */
+    /** Calls a public static method in the mutant's class loader, and rethrows its {@link AssertionError} unwrapped. */
     @Nullable
     Object call(String className, String method, Class<?> parameter, Object argument) {
         try {
-            Method called = type(className).getMethod(method, parameter);
+            Method called = load(className).getMethod(method, parameter);
             return called.invoke(null, argument);
         } catch (InvocationTargetException thrown) {
             if (thrown.getCause() instanceof AssertionError failure) {
@@ -118,8 +118,8 @@ final class Mutant {
         }
     }
 
-    /** One of its classes, or of the tests'. */
-    Class<?> type(String name) {
+    /** Loads a production or test class through the mutant's class loader. */
+    Class<?> load(String name) {
         try {
             return Class.forName(name, true, loader);
         } catch (ClassNotFoundException missing) {
@@ -127,7 +127,7 @@ final class Mutant {
         }
     }
 
-    /** Where its patched classes are, for the class path of other processes. */
+    /** Returns a directory with the patched classes, for the class path of child processes. */
     Path directory() {
         try {
             if (directory == null) {
@@ -172,7 +172,7 @@ final class Mutant {
         }
     }
 
-    /** Keeps what the compiler writes. */
+    /** Keeps the compiled classes in memory. */
     private static final class Output extends ForwardingJavaFileManager<StandardJavaFileManager> {
         private final Map<String, Compiled> compiled = new TreeMap<>();
 
@@ -193,20 +193,20 @@ final class Mutant {
         }
     }
 
-    /** Loads the server and the simulation anew, the patched classes among them; everything else is the test's own. */
+    /** Reloads the given packages, preferring patched classes, and delegates all others to the parent. */
     private static final class Loader extends ClassLoader {
         private final Map<String, byte[]> patched;
-        private final List<String> ownPackages;
+        private final List<String> reloadedPackages;
 
-        Loader(Map<String, byte[]> patched, List<String> ownPackages) {
+        Loader(Map<String, byte[]> patched, List<String> reloadedPackages) {
             super(Mutant.class.getClassLoader());
             this.patched = patched;
-            this.ownPackages = ownPackages;
+            this.reloadedPackages = reloadedPackages;
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (ownPackages.stream().noneMatch(name::startsWith)) {
+            if (reloadedPackages.stream().noneMatch(name::startsWith)) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {

@@ -28,7 +28,7 @@ class PlantedBugsPageTest {
 
     private static String table() {
         return BugZoo.all().stream()
-                .map(bug -> String.join(" | ", bug.name(), bug.rows(), catchers(bug), seeds(bug)))
+                .map(bug -> String.join(" | ", bug.name(), bug.category(), catchers(bug), seeds(bug)))
                 .map(row -> "| " + row + " |\n")
                 .collect(Collectors.joining(
                         "", "| planted bug | category | caught by | seeds |\n|---|---|---|---|\n", ""));

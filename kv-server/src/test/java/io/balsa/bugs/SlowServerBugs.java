@@ -4,7 +4,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** Bugs in the handling of slow and stalled servers: a part of {@link BugZoo}. */
+/** Planted bugs in the handling of slow and stalled servers. */
 final class SlowServerBugs {
     private static final String CATEGORY = "slow servers";
     private static final String RESPONSE_TEST =

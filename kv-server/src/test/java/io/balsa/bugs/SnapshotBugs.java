@@ -7,15 +7,15 @@ import static io.balsa.bugs.Bug.tested;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** The planted bugs of compaction and snapshots: a part of {@link BugZoo}. */
+/** Planted bugs in log compaction and snapshots. */
 final class SnapshotBugs {
     private static final Patch NO_CHECKSUM = new Patch(
             "node/SnapshotDecoder.java",
             "if (checksum != SnapshotEncoder.checksum(previousChecksum, data.duplicate())) {",
             "if (false) {");
-    private static final Patch ANY_PLACE =
+    private static final Patch NO_OFFSET_CHECK =
             new Patch("node/SnapshotDecoder.java", "if (chunk.getLong() != offset) {", "if (chunk.getLong() < 0) {");
-    private static final Patch ANY_COUNT =
+    private static final Patch NO_COUNT_CHECK =
             new Patch("node/SnapshotDecoder.java", "if (declared != records) {", "if (declared < 0) {");
 
     private SnapshotBugs() {}
@@ -53,9 +53,7 @@ final class SnapshotBugs {
                                 "30",
                                 "EqualServers",
                                 "EqualStates",
-                                "DivergenceIsDetected", // A server whose wrong state is to be replaced never gets a
-                                                        // whole
-                                // one.
+                                "DivergenceIsDetected", // A diverged server never gets a complete snapshot.
                                 "Check",
                                 "NoException")
                         .within(300)
@@ -71,8 +69,8 @@ final class SnapshotBugs {
                                                 + " reception.id.number(), reception.lastIncluded, request.offset(),"
                                                 + " request.data(), request.done())));"),
                                 NO_CHECKSUM,
-                                ANY_PLACE,
-                                ANY_COUNT),
+                                NO_OFFSET_CHECK,
+                                NO_COUNT_CHECK),
                 simulated(
                                 "a missing chunk is not detected",
                                 "30",
@@ -87,8 +85,8 @@ final class SnapshotBugs {
                                         "if (allArrived || chunk.offset() != arrivedOffset) {",
                                         "if (allArrived || chunk.offset() < arrivedOffset) {"),
                                 NO_CHECKSUM,
-                                ANY_PLACE,
-                                ANY_COUNT),
+                                NO_OFFSET_CHECK,
+                                NO_COUNT_CHECK),
                 simulated("a partial snapshot is treated as complete", "30", "SnapshotContract")
                         .by(
                                 "raft/SnapshotResults.java",

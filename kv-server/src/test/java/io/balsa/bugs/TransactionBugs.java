@@ -6,7 +6,7 @@ import static io.balsa.bugs.Bug.simulated;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** What must not happen to who changes several keys at once, or appends. */
+/** Planted bugs in transactions and appends. */
 final class TransactionBugs {
     private static final String TRANSACTIONS = "kv/machine/Transactions.java";
 

@@ -5,7 +5,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** What ends keys too early, too late, or on some servers only: a part of {@link BugZoo}. */
+/** Planted bugs that expire keys too early, too late, or only on some servers. */
 final class TtlBugs {
     private static final String TIME = "node/LeaseClock.java";
     private static final String TABLE = "kv/machine/LeaseTable.java";

@@ -5,7 +5,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** Mistakes in the rules of command version 5 and in the switch to them: a part of {@link BugZoo}. */
+/** Planted bugs in the rules of command version 5 and in their activation. */
 final class UpgradeBugs {
     private static final String RULES = "kv/machine/VersionRules.java";
     private static final String KEYS = "kv/machine/KeyTable.java";

@@ -6,12 +6,12 @@ import static io.balsa.bugs.Bug.tested;
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
-/** What makes a watch miss something, or claim too much: a part of {@link BugZoo}. */
+/** Planted bugs that make a watch miss events or report false progress. */
 final class WatchBugs {
     private static final String LOOP = "watch/WatchLoop.java";
     private static final String WATCH = "watch/Watch.java";
     private static final String LISTINGS = "watch/InitialListings.java";
-    private static final String REMINDERS = "watch/ProgressNotifier.java";
+    private static final String NOTIFIER = "watch/ProgressNotifier.java";
     private static final String REPLAY = "watch.HistoryReplayTest.";
     private static final String WATCHES_FOLLOW_THE_LOG = "WatchesFollowTheLog";
 
@@ -35,7 +35,7 @@ final class WatchBugs {
                                         "watch.notifyProgress(synced.revision());",
                                         "watch.notifyProgress(watches.log().revision());"),
                                 new Patch(
-                                        REMINDERS,
+                                        NOTIFIER,
                                         "watch.notifyProgress(watch.loop.liveRevision());",
                                         "watch.notifyProgress(node.status().state().revision());")),
                 simulated("a watch resumes from a compacted revision", "52", WATCHES_FOLLOW_THE_LOG)
@@ -74,7 +74,7 @@ final class WatchBugs {
                                 ""),
                 simulated("a watch is not notified that its server has no leader", "55", "LeaderLossIsReported")
                         .by(
-                                REMINDERS,
+                                NOTIFIER,
                                 "isLeaderless = nowMillis - leaderSeenMillis >= leaderlessMillis;",
                                 "isLeaderless = false;"));
     }

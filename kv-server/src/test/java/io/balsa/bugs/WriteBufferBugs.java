@@ -4,7 +4,7 @@ import static io.balsa.bugs.Bug.tested;
 
 import java.util.List;
 
-/** Mistakes in buffering large values and deferring their checkpoint: a part of {@link BugZoo}. */
+/** Planted bugs in buffering large values and deferring their checkpoint. */
 final class WriteBufferBugs {
     private static final String TABLE = "storage/state/MemTable.java";
     private static final String VALUES = "storage/state/BufferedValues.java";

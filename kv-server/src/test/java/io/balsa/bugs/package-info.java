@@ -1,6 +1,6 @@
 /**
- * Planted bugs. Tests that never saw a bug prove little, so {@link io.balsa.bugs.BugZooTest} patches the production sources, one bug at a
- * time, and what is meant to catch it must do so: a property of the simulation, a script, or a test.
+ * Planted bugs, which verify that the tests detect errors. {@link io.balsa.bugs.BugZooTest} patches the production
+ * sources with one bug at a time, and requires the intended simulation property, script or test to fail.
  */
 @NullMarked
 package io.balsa.bugs;

@@ -19,22 +19,22 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Runs {@code balsa} against a scripted server: what goes out, what is printed, and the exit code. */
+/** Runs {@code balsa} against a scripted server, and captures its requests, output and exit code. */
 public final class Terminal implements BeforeEachCallback, AfterEachCallback {
-    /** What a server tells of a key, but for its value. */
+    /** The JSON fields of a sample key, without its value. */
     public static final String GREETING = "\"key\":\"greeting\",\"version\":3,\"createRevision\":42,\"modRevision\":57";
 
     private final HttpServer server;
     private volatile int status = 200;
-    private volatile byte[] answer = new byte[0];
-    private final Deque<Answer> first = new ConcurrentLinkedDeque<>();
+    private volatile byte[] responseBody = new byte[0];
+    private final Deque<Response> queuedResponses = new ConcurrentLinkedDeque<>();
 
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String typed = "";
 
-    private record Answer(int status, String body) {}
+    private record Response(int status, String body) {}
 
     public Terminal() {
         try {
@@ -55,16 +55,15 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
         server.stop(0);
     }
 
-    /** What every request is answered from now on. */
+    /** Sets the default response to all further requests. */
     public void answer(int newStatus, byte[] body) {
         status = newStatus;
-        answer = body;
+        responseBody = body;
     }
 
-    /** The same for a text. */
     public void answer(int newStatus, String body) {
         status = newStatus;
-        answer = body.getBytes(StandardCharsets.UTF_8);
+        responseBody = body.getBytes(StandardCharsets.UTF_8);
     }
 
     public void problem(int newStatus, String code, String outcome) {
@@ -74,28 +73,28 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
                         + "\",\"retryable\":false,\"modRevision\":57}");
     }
 
-    /** One of the next requests is answered this, in the order of the calls, before {@link #answer} holds again. */
+    /** Queues a response body for one request. Queued responses are sent in order, before the default response. */
     public void answerOnce(String body) {
         answerOnce(0, body);
     }
 
-    /** The same with a status of its own. With 0, the status is that of {@link #answer}. */
+    /** Queues a response for one request. Status 0 means the status of the default response. */
     public void answerOnce(int onceStatus, String body) {
-        first.add(new Answer(onceStatus, body));
+        queuedResponses.add(new Response(onceStatus, body));
     }
 
-    /** What standard input has. */
+    /** Sets the command's standard input. */
     public void type(String text) {
         typed = text;
     }
 
-    /** Returns the exit code. */
+    /** Runs a command against the scripted server, and returns its exit code. */
     public int run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         if (!all.isEmpty() && !all.get(0).equals("nonsense")) {
             all.addAll(List.of("--endpoints", url()));
             if (!all.contains("--timeout")) {
-                all.addAll(List.of("--timeout", "2m")); // However busy the machine is.
+                all.addAll(List.of("--timeout", "2m")); // Long enough for a busy machine.
             }
         }
         return execute(all.toArray(String[]::new));
@@ -115,7 +114,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** The requests so far: method, target, body and the headers that matter. */
+    /** Returns the requests so far, each with its method, target, body and selected headers. */
     public List<String> seen() {
         return seen;
     }
@@ -132,7 +131,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    /** Forgets what was printed. */
+    /** Discards the captured output. */
     public void clear() {
         out.reset();
         err.reset();
@@ -152,8 +151,8 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
             request.append(" Idempotency-Key");
         }
         seen.add(request.toString());
-        Answer once = first.poll();
-        byte[] bytes = once == null ? answer : once.body().getBytes(StandardCharsets.UTF_8);
+        Response once = queuedResponses.poll();
+        byte[] bytes = once == null ? responseBody : once.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(once == null || once.status() == 0 ? status : once.status(), bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();

@@ -12,22 +12,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One build of the server.
+ * A released or current build of the server.
  *
- * @param java what runs {@code balsa}, without its arguments
+ * @param java the command that runs {@code balsa}
  */
 record Build(String name, List<String> java) {
     private static final long READY_NANOS_MAX = 120_000_000_000L;
     private static final long POLL_NANOS = 20_000_000;
 
-    /** That of a {@code kv-server.jar}. */
+    /** Returns the build in a {@code kv-server.jar}. */
     static Build of(String name, Path jar) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return new Build(
                 name, List.of(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", jar.toString()));
     }
 
-    /** A server of this build on free ports, not started yet. */
+    /** Configures a server on free ports without starting it. */
     ServerProcess server(String id, Path data, Path log, String... more) throws IOException {
         return server(id, data, log, Ports.free(), Ports.free(), more);
     }
@@ -91,13 +91,13 @@ record Build(String name, List<String> java) {
         return server("n1", data, log, Ports.free(), raftPort, more.toArray(String[]::new));
     }
 
-    /** Starts a server and waits until it serves. */
+    /** Starts a server and waits until it is ready. */
     static void start(ServerProcess server) throws IOException, InterruptedException {
         KvHttp http = new KvHttp();
         server.start();
         await(server + " is ready", () -> {
             if (!server.isAlive()) {
-                throw new AssertionError(server + " ended with exit code " + server.awaitExit());
+                throw new AssertionError(server + " exited with code " + server.awaitExit());
             }
             return http.isReady(server.http());
         });
@@ -117,7 +117,7 @@ record Build(String name, List<String> java) {
         servers.forEach(server -> http.delete(server.http(), "filler"));
     }
 
-    /** What is awaited; may throw AssertionError when it will never be. */
+    /** A condition to wait for. It may throw {@link AssertionError} to fail early. */
     interface Condition {
         boolean isTrue() throws IOException, InterruptedException;
     }
@@ -126,7 +126,7 @@ record Build(String name, List<String> java) {
         long end = System.nanoTime() + READY_NANOS_MAX;
         while (!condition.isTrue()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("in vain: " + what);
+                throw new AssertionError("timed out waiting for: " + what);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** What a server answers that does not lead: first beside a leader, then alone. */
+/** Replays requests against a follower, first while the cluster has a leader and then without one. */
 final class ClusterExchanges {
-    /** To a follower. */
+    /** The recording of requests to a follower. */
     static final String FOLLOWER = "follower.http";
 
-    /** To the same server, once the two others are gone. */
+    /** The recording of requests to the same server after the other two were killed. */
     static final String LEADERLESS = "leaderless.http";
 
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -29,10 +29,9 @@ final class ClusterExchanges {
         this.toLeaderless = toLeaderless;
     }
 
-    /** @param leaderless of a server without a leader */
     record Answers(List<Exchange> follower, List<Exchange> leaderless) {}
 
-    /** The answers of a new cluster of this build. */
+    /** Starts a new cluster of this build, and returns its responses. */
     Answers of(Build build, Path work) throws IOException, InterruptedException {
         List<ServerProcess> servers = cluster(build, work);
         try {
@@ -45,11 +44,11 @@ final class ClusterExchanges {
             }
             ServerProcess leader = servers.get(0);
             ServerProcess follower = servers.get(1);
-            Build.await(leader.id() + " leads", () -> leads(leader, servers));
+            Build.await(leader.id() + " leads", () -> transferLeadership(leader, servers));
             Exchange.repeat(List.of(Exchange.of("PUT /v1/kv/greeting", "hello")), leader);
-            // A linearizable read waits until this server has what it is asked for without a leader later.
+            // This linearizable read ensures that the follower has the key before it loses its leader.
             Exchange.repeat(List.of(Exchange.of("GET /v1/kv/greeting", "")), follower);
-            List<Exchange> beside = Exchange.repeat(toFollower, follower);
+            List<Exchange> followerResponses = Exchange.repeat(toFollower, follower);
             for (ServerProcess server : servers) {
                 if (server != follower) {
                     server.kill();
@@ -60,7 +59,7 @@ final class ClusterExchanges {
                     () -> "null"
                             .equals(Objects.toString(
                                     http.status(follower.http()).get("leader"))));
-            return new Answers(beside, Exchange.repeat(toLeaderless, follower));
+            return new Answers(followerResponses, Exchange.repeat(toLeaderless, follower));
         } finally {
             for (ServerProcess server : servers) {
                 if (server.isAlive()) {
@@ -70,8 +69,11 @@ final class ClusterExchanges {
         }
     }
 
-    /** Asks whoever leads to hand over to that one, so that the answers always name the same server. */
-    private static boolean leads(ServerProcess wanted, List<ServerProcess> servers)
+    /**
+     * Tries to make {@code wanted} the leader, so that the responses always name the same server. Returns whether it
+     * succeeded.
+     */
+    private static boolean transferLeadership(ServerProcess wanted, List<ServerProcess> servers)
             throws IOException, InterruptedException {
         Exchange transfer = Exchange.of("POST /v1/cluster/leader", "{\"target\":\"" + wanted.id() + "\"}");
         for (ServerProcess server : servers) {

@@ -5,33 +5,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs what needs a released build: see {@code kv-server/compatibility}. */
+/** The entry point of {@code kv-server/compatibility}, for checks that need a released build. */
 public final class Compatibility {
     private Compatibility() {}
 
     /**
-     * What {@code kv-server/compatibility} calls.
+     * Runs one check or recording.
      *
-     * @param arguments what to do; the released commit; its {@code kv-server.jar}; today's; an empty directory to work in
+     * @param arguments the action, the released commit, its jar, the current jar, and an empty working directory
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String commit = arguments[1];
         Build released = Build.of(commit, Path.of(arguments[2]));
-        Build today = Build.of("today's build", Path.of(arguments[3]));
+        Build current = Build.of("the current build", Path.of(arguments[3]));
         Path work = Path.of(arguments[4]);
-        // However this ends, no server stays behind.
+        // Kill all servers on exit, even after a failure.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         if (arguments[0].equals("record")) {
             record(released, work, Releases.folder(commit));
         } else if (arguments[0].equals("full-disk")) {
-            FullDiskCheck.recoverFrom(released, today, work);
+            FullDiskCheck.recoverFrom(released, current, work);
             System.out.println("the full data directory was recovered");
         } else {
-            upgrade(released, today, work);
+            upgrade(released, current, work);
             if (Releases.hasVersion6(commit) && !Releases.hasVersion7(commit)) {
-                EtcdUsersCheck.run(released, Path.of(arguments[2]), today, work);
+                EtcdUsersCheck.run(released, Path.of(arguments[2]), current, work);
                 System.out.println(
                         "passwords waited for the last server, and released clients kept a grant on one key");
             }
@@ -49,9 +49,9 @@ public final class Compatibility {
         }
     }
 
-    private static void upgrade(Build released, Build today, Path work) throws IOException, InterruptedException {
+    private static void upgrade(Build released, Build current, Path work) throws IOException, InterruptedException {
         List<String> violations;
-        try (RollingUpgrade upgrade = new RollingUpgrade(released, today, Files.createDirectories(work))) {
+        try (RollingUpgrade upgrade = new RollingUpgrade(released, current, Files.createDirectories(work))) {
             violations = upgrade.run();
         }
         violations.stream().limit(20).forEach(System.out::println);

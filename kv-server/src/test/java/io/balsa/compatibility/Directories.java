@@ -15,10 +15,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** Servers' data directories, packed into files and back. */
+/** Packs, unpacks and deletes data directories. */
 final class Directories {
     /** Files that are not part of the store; a server creates them if they are missing. */
-    private static final Set<String> LEFT_OUT = Set.of("native", "lock", "reserve", "audit.log");
+    private static final Set<String> EXCLUDED = Set.of("native", "lock", "reserve", "audit.log");
 
     private Directories() {}
 
@@ -30,7 +30,7 @@ final class Directories {
             for (Path found : tree.sorted().toList()) {
                 Path name = directory.relativize(found);
                 if (Files.isRegularFile(found)
-                        && !LEFT_OUT.contains(name.getName(0).toString())) {
+                        && !EXCLUDED.contains(name.getName(0).toString())) {
                     ZipEntry entry = new ZipEntry(name.toString());
                     entry.setLastModifiedTime(FileTime.fromMillis(0));
                     zip.putNextEntry(entry);

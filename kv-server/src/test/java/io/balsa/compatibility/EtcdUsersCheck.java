@@ -23,12 +23,13 @@ final class EtcdUsersCheck {
 
     private EtcdUsersCheck() {}
 
-    static void run(Build released, Path releasedJar, Build today, Path work) throws IOException, InterruptedException {
+    static void run(Build released, Path releasedJar, Build current, Path work)
+            throws IOException, InterruptedException {
         int[] raft = {Ports.free(), Ports.free()};
         int etcdPort = Ports.free();
         String peers = "--peers=n1=127.0.0.1:" + raft[0] + ",n2=127.0.0.1:" + raft[1];
         Path log = work.resolve("users-n2.log");
-        ServerProcess first = today.server(
+        ServerProcess first = current.server(
                 "n1",
                 work.resolve("users-n1"),
                 work.resolve("users-n1.log"),
@@ -37,13 +38,13 @@ final class EtcdUsersCheck {
                 peers,
                 "--etcd-port=" + etcdPort);
         ServerProcess old = released.server("n2", work.resolve("users-n2"), log, Ports.free(), raft[1], peers);
-        ServerProcess upgraded = today.server("n2", work.resolve("users-n2"), log, Ports.free(), raft[1], peers);
+        ServerProcess upgraded = current.server("n2", work.resolve("users-n2"), log, Ports.free(), raft[1], peers);
         URI etcd = URI.create("http://127.0.0.1:" + etcdPort);
         try {
             first.start();
             Build.start(old);
             for (String leader : List.of("n1", "n2")) {
-                today.run(
+                current.run(
                         work.resolve("users-transfer.log"),
                         "leader",
                         "transfer",
@@ -55,7 +56,7 @@ final class EtcdUsersCheck {
             old.terminate();
             Build.start(upgraded);
             awaitResponse(ADD_USER, etcd, "header");
-            today.run(
+            current.run(
                     work.resolve("users-transfer.log"),
                     "leader",
                     "transfer",

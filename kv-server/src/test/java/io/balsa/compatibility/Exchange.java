@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * A request and its answer. A file has one behind the other, with an empty line between them:
+ * An HTTP request and its response. In a recording, exchanges are separated by empty lines:
  *
  * <pre>
  * &gt; PUT /v1/kv/greeting
@@ -34,19 +34,19 @@ import java.util.stream.Collectors;
  * as <code>{{name}}</code>.
  *
  * @param requestLine method and target
- * @param headers of the request, as {@code Name: value}
- * @param status 0: not answered yet
- * @param answerHeaders those of {@link #HEADERS} that the answer had
- * @param answer its body; of metrics only their names
+ * @param headers the request headers, as {@code Name: value}
+ * @param status the response status, or 0 if the request has not been sent
+ * @param responseHeaders the response headers that are listed in {@link #HEADERS}
+ * @param answer the response body; for metrics, only their names
  */
 record Exchange(
         String requestLine,
         List<String> headers,
         String body,
         int status,
-        Map<String, String> answerHeaders,
+        Map<String, String> responseHeaders,
         String answer) {
-    /** What programs rely on. */
+    /** The response headers that clients rely on, and that are therefore recorded. */
     private static final List<String> HEADERS = List.of(
             "Allow",
             "Content-Type",
@@ -61,9 +61,9 @@ record Exchange(
 
     private static final String CAPTURE = "Capture: ";
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Not answered yet. */
+    /** Creates a request without a response. */
     static Exchange of(String requestLine, String body, String... headers) {
         return new Exchange(requestLine, List.of(headers), body, 0, Map.of(), "");
     }
@@ -72,21 +72,25 @@ record Exchange(
         List<Exchange> exchanges = new ArrayList<>();
         for (String text : Files.readString(file).strip().split("\n\n", -1)) {
             List<String> request = lines(text, ">");
-            List<String> answer = lines(text, "<");
-            int requestBody = request.indexOf("");
-            int answerBody = answer.indexOf("");
-            Map<String, String> answerHeaders = new TreeMap<>();
-            for (String header : answer.isEmpty() ? answer : answer.subList(1, answerBody)) {
+            List<String> response = lines(text, "<");
+            int requestBodyStart = request.indexOf("");
+            int responseBodyStart = response.indexOf("");
+            Map<String, String> responseHeaders = new TreeMap<>();
+            for (String header : response.isEmpty() ? response : response.subList(1, responseBodyStart)) {
                 int colon = header.indexOf(": ");
-                answerHeaders.put(header.substring(0, colon), header.substring(colon + 2));
+                responseHeaders.put(header.substring(0, colon), header.substring(colon + 2));
             }
             exchanges.add(new Exchange(
                     request.get(0),
-                    request.subList(1, requestBody < 0 ? request.size() : requestBody),
-                    requestBody < 0 ? "" : String.join("\n", request.subList(requestBody + 1, request.size())),
-                    answer.isEmpty() ? 0 : Integer.parseInt(answer.get(0)),
-                    answerHeaders,
-                    answer.isEmpty() ? "" : String.join("\n", answer.subList(answerBody + 1, answer.size()))));
+                    request.subList(1, requestBodyStart < 0 ? request.size() : requestBodyStart),
+                    requestBodyStart < 0
+                            ? ""
+                            : String.join("\n", request.subList(requestBodyStart + 1, request.size())),
+                    response.isEmpty() ? 0 : Integer.parseInt(response.get(0)),
+                    responseHeaders,
+                    response.isEmpty()
+                            ? ""
+                            : String.join("\n", response.subList(responseBodyStart + 1, response.size()))));
         }
         return exchanges;
     }
@@ -110,13 +114,13 @@ record Exchange(
             request.add("");
             request.addAll(List.of(body.split("\n", -1)));
         }
-        List<String> answered = new ArrayList<>(List.of(String.valueOf(status)));
-        answerHeaders.forEach((name, value) -> answered.add(name + ": " + value));
-        answered.add("");
+        List<String> response = new ArrayList<>(List.of(String.valueOf(status)));
+        responseHeaders.forEach((name, value) -> response.add(name + ": " + value));
+        response.add("");
         if (!answer.isEmpty()) {
-            answered.addAll(List.of(answer.split("\n", -1)));
+            response.addAll(List.of(answer.split("\n", -1)));
         }
-        return marked(request, ">") + marked(answered, "<");
+        return marked(request, ">") + marked(response, "<");
     }
 
     private static String marked(List<String> lines, String mark) {
@@ -125,12 +129,12 @@ record Exchange(
                 .collect(Collectors.joining());
     }
 
-    /** The same requests, answered by that server, in order. */
+    /** Sends the requests to a server in order, and returns them with its responses. */
     static List<Exchange> repeat(List<Exchange> exchanges, ServerProcess server)
             throws IOException, InterruptedException {
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        List<Exchange> repeated = new ArrayList<>();
+        List<Exchange> replayed = new ArrayList<>();
         Map<String, String> captured = new TreeMap<>();
         for (Exchange exchange : exchanges) {
             Exchange response = exchange.send(client, server.http(), captured);
@@ -140,9 +144,9 @@ record Exchange(
                     captured.put(nameAndField[0], response.field(nameAndField[1]));
                 }
             }
-            repeated.add(response);
+            replayed.add(response);
         }
-        return repeated;
+        return replayed;
     }
 
     Exchange sendTo(ServerProcess server) throws IOException, InterruptedException {
@@ -195,7 +199,7 @@ record Exchange(
             throws IOException, InterruptedException {
         String[] line = expand(requestLine, captured).split(" ", 2);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + line[1]))
-                .timeout(ANSWER_MAX)
+                .timeout(RESPONSE_TIMEOUT)
                 .method(
                         line[0],
                         body.isEmpty()
@@ -212,51 +216,55 @@ record Exchange(
         for (String name : HEADERS) {
             response.headers().firstValue(name).ifPresent(value -> found.put(name, value));
         }
-        return new Exchange(requestLine, headers, body, response.statusCode(), found, recorded(response.body()));
+        return new Exchange(requestLine, headers, body, response.statusCode(), found, normalize(response.body()));
     }
 
-    /** An answer that is long and no JSON is there for other programs: of the metrics the names, of the rest nothing. */
-    private String recorded(String answered) {
+    /**
+     * Returns the part of a response body to record: only the names of metrics, and nothing of large non-JSON
+     * documents.
+     */
+    private String normalize(String responseText) {
         return switch (requestLine) {
             case "GET /metrics" ->
-                answered.lines()
+                responseText
+                        .lines()
                         .filter(line -> !line.startsWith("#"))
                         .map(line -> line.replaceAll("[{ ].*", ""))
                         .distinct()
                         .sorted()
                         .collect(Collectors.joining("\n"));
             case "GET /openapi.yaml", "GET /v1/snapshot", "GET /ui", "GET /ui/" -> "";
-            default -> answered;
+            default -> responseText;
         };
     }
 
     private boolean hasJson() {
-        return answerHeaders.getOrDefault("Content-Type", "").contains("json") && !answer.isEmpty();
+        return responseHeaders.getOrDefault("Content-Type", "").contains("json") && !answer.isEmpty();
     }
 
-    /** What this answer and that of another server of the same build have in common. */
+    /** Returns the parts of this response that are the same in another run of the same build. */
     Exchange common(Exchange other) {
         Map<String, String> commonHeaders = new TreeMap<>();
-        answerHeaders.forEach((name, value) -> {
-            if (other.answerHeaders.containsKey(name)) {
-                commonHeaders.put(name, value.equals(other.answerHeaders.get(name)) ? value : "<text>");
+        responseHeaders.forEach((name, value) -> {
+            if (other.responseHeaders.containsKey(name)) {
+                commonHeaders.put(name, value.equals(other.responseHeaders.get(name)) ? value : "<text>");
             }
         });
-        String commonAnswer = hasJson()
+        String commonBody = hasJson()
                 ? Json.write(Json.common("", Json.read(answer), Json.read(other.answer)))
                 : answer.lines().filter(other.answer.lines().toList()::contains).collect(Collectors.joining("\n"));
-        return new Exchange(requestLine, headers, body, status, commonHeaders, commonAnswer);
+        return new Exchange(requestLine, headers, body, status, commonHeaders, commonBody);
     }
 
-    /** Where {@code now}, today's answer to the same request, lacks something of this one. */
-    List<String> missingIn(Exchange now) {
+    /** Lists the parts of this recorded response that are missing or different in {@code actual}. */
+    List<String> missingIn(Exchange actual) {
         List<String> found = new ArrayList<>();
-        if (status != now.status) {
-            found.add(requestLine + ": the status was " + status + " and is " + now.status + " " + now.answer);
+        if (status != actual.status) {
+            found.add(requestLine + ": the status was " + status + " and is " + actual.status + " " + actual.answer);
             return found;
         }
-        answerHeaders.forEach((name, value) -> {
-            String other = now.answerHeaders.get(name);
+        responseHeaders.forEach((name, value) -> {
+            String other = actual.responseHeaders.get(name);
             // The entity tag of a dashboard file is a hash of its content, which changes between releases.
             boolean mayChange = value.equals("<text>") || (name.equals("ETag") && requestLine.startsWith("GET /ui/"));
             if (other == null || !(mayChange || value.equals(other))) {
@@ -264,11 +272,11 @@ record Exchange(
             }
         });
         if (hasJson()) {
-            Json.compare("$", Json.read(answer), Json.read(now.answer), found);
+            Json.compare("$", Json.read(answer), Json.read(actual.answer), found);
         } else {
-            TreeSet<String> gone = new TreeSet<>(answer.lines().toList());
-            gone.removeAll(now.answer.lines().toList());
-            gone.forEach(line -> found.add("'" + line + "' is gone"));
+            TreeSet<String> missing = new TreeSet<>(answer.lines().toList());
+            missing.removeAll(actual.answer.lines().toList());
+            missing.forEach(line -> found.add("'" + line + "' is missing"));
         }
         found.replaceAll(difference -> requestLine + ": " + difference);
         return found;

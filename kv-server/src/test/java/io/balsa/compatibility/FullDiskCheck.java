@@ -33,8 +33,11 @@ final class FullDiskCheck implements AutoCloseable {
         return run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());
     }
 
-    /** Lets a release block its own checkpoints by deleting keys, and requires today's build to recover that data directory. */
-    static void recoverFrom(Build released, Build today, Path work) throws IOException, InterruptedException {
+    /**
+     * Lets a release block its own checkpoints by deleting keys, and requires the current build to recover that data
+     * directory.
+     */
+    static void recoverFrom(Build released, Build current, Path work) throws IOException, InterruptedException {
         try (FullDiskCheck check = new FullDiskCheck(work)) {
             if (!check.mount()) {
                 throw new AssertionError("cannot mount a tmpfs; this check requires root");
@@ -51,7 +54,7 @@ final class FullDiskCheck implements AutoCloseable {
                 throw new AssertionError(released.name() + " failed for another reason than a full disk");
             }
             old.kill();
-            ServerProcess server = check.start(today);
+            ServerProcess server = check.start(current);
             int kept = check.keys / 8;
             check.delete(server, deleted, check.keys - kept);
             check.awaitWrites(server);
@@ -88,7 +91,7 @@ final class FullDiskCheck implements AutoCloseable {
     /** Sends bursts of large puts until one is rejected for lack of space. Returns the number of keys that may exist. */
     int flood(ServerProcess server) throws IOException, InterruptedException {
         String value = "x".repeat(1_000_000);
-        int refusals = http.refusals("space_quota");
+        int rejections = http.refusals("space_quota");
         keys = 0;
         Build.await("the disk is full", () -> {
             List<CompletableFuture<KvHttp.Outcome>> burst = Stream.generate(
@@ -96,12 +99,12 @@ final class FullDiskCheck implements AutoCloseable {
                     .limit(BURST_PUTS)
                     .toList();
             burst.forEach(CompletableFuture::join);
-            return http.refusals("space_quota") > refusals;
+            return http.refusals("space_quota") > rejections;
         });
         return keys;
     }
 
-    /** Shows that the recovered space is really usable, and that a second shortage is a rejection too. */
+    /** Checks that the recovered space is usable, and that writes are rejected again when it runs out. */
     void fillAgain(ServerProcess server) throws IOException, InterruptedException {
         int written = 0;
         while (put(server, "again/" + written, value(written))) {
@@ -114,12 +117,12 @@ final class FullDiskCheck implements AutoCloseable {
 
     /** Retries a put while the server is busy. Returns false if it is rejected for lack of space. */
     private boolean put(ServerProcess server, String key, String value) throws IOException, InterruptedException {
-        int refusals = http.refusals("space_quota");
+        int rejections = http.refusals("space_quota");
         Build.await(
                 key + " is written or rejected",
                 () -> http.put(server.http(), key, value) == KvHttp.Outcome.APPLIED
-                        || http.refusals("space_quota") > refusals);
-        return http.refusals("space_quota") == refusals;
+                        || http.refusals("space_quota") > rejections);
+        return http.refusals("space_quota") == rejections;
     }
 
     void delete(ServerProcess server, int from, int to) throws IOException, InterruptedException {
@@ -135,7 +138,7 @@ final class FullDiskCheck implements AutoCloseable {
         Build.await("writes resume", () -> http.put(server.http(), "resumed", "x") == KvHttp.Outcome.APPLIED);
     }
 
-    /** Requires these keys to have their values, which cleaning has moved. */
+    /** Checks that these keys kept their values when segment cleaning moved them. */
     void verify(ServerProcess server, int from, int to) {
         for (int i = from; i < to; i++) {
             if (!http.get(server.http(), key(i), "linearizable").join().body().contains(value(i))) {

@@ -19,9 +19,9 @@ final class HistoryCheck {
         return ENABLE.sendTo(server).status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
     }
 
-    static Path backup(ServerProcess server, Build today, Path work) throws IOException, InterruptedException {
+    static Path backup(ServerProcess server, Build current, Path work) throws IOException, InterruptedException {
         Path backup = work.resolve("history.backup");
-        today.run(
+        current.run(
                 work.resolve("backup.log"),
                 "backup",
                 backup.toString(),
@@ -30,10 +30,10 @@ final class HistoryCheck {
         return backup;
     }
 
-    /** Returns a violation unless the released build refuses the server's backup because of its format. */
-    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work, int format)
+    /** Returns a violation unless the released build rejects the server's backup because of its format. */
+    static List<String> backupIsRefused(ServerProcess server, Build released, Build current, Path work, int format)
             throws IOException, InterruptedException {
-        Path backup = backup(server, today, work);
+        Path backup = backup(server, current, work);
         try {
             released.restore(backup, work);
             return List.of(released.name() + " restored a backup with history");
@@ -43,7 +43,7 @@ final class HistoryCheck {
         }
     }
 
-    /** Stops the upgraded server, and returns a violation unless the released one refuses its state for this reason. */
+    /** Stops the upgraded server, and returns a violation unless the released one rejects its state for this reason. */
     static List<String> stateIsRefused(ServerProcess upgraded, ServerProcess released, Path log, String reason)
             throws IOException, InterruptedException {
         upgraded.terminate();
@@ -70,18 +70,18 @@ final class HistoryCheck {
         return violations;
     }
 
-    /** Retries through elections; each request can be repeated. */
+    /** Retries a request until it succeeds, so the request must be idempotent. */
     static Exchange succeed(ServerProcess server, String request, String body, String... headers)
             throws IOException, InterruptedException {
-        List<Exchange> answers = new ArrayList<>();
+        List<Exchange> responses = new ArrayList<>();
         Build.await(request, () -> {
-            Exchange answer = send(server, request, body, headers);
-            if (answer.status() / 100 == 4) {
-                throw new AssertionError(request + " failed: " + answer.answer());
+            Exchange response = send(server, request, body, headers);
+            if (response.status() / 100 == 4) {
+                throw new AssertionError(request + " failed: " + response.answer());
             }
-            return answer.status() / 100 == 2 && answers.add(answer);
+            return response.status() / 100 == 2 && responses.add(response);
         });
-        return answers.get(0);
+        return responses.get(0);
     }
 
     private static Exchange send(ServerProcess server, String request, String body, String... headers)

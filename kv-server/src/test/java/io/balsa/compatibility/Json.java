@@ -16,14 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON as maps, lists, texts, numbers and flags, and how an answer may differ from an older one: it may have more fields. A text
- * like {@code <number>} stands for any value of that type.
+ * Parses JSON into maps and lists, and compares a response with a recorded one. Additional fields are allowed. A
+ * placeholder such as {@code <number>} matches any value of that type.
  */
 final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** For people to read, and what the build, the machine or the moment make of it: that it is there is the promise. */
-    private static final Set<String> NOT_PROMISED = Set.of(
+    /**
+     * Fields with prose, or with values that depend on the build, machine or time. Only their presence and type are
+     * checked.
+     */
+    private static final Set<String> UNSTABLE_FIELDS = Set.of(
             "detail",
             "title",
             "explanation",
@@ -86,7 +89,7 @@ final class Json {
             return array;
         }
         if (token == null) {
-            throw new IOException("it ends too early");
+            throw new IOException("unexpected end of input");
         }
         return switch (token) {
             case VALUE_STRING -> parser.getText();
@@ -127,9 +130,9 @@ final class Json {
         }
     }
 
-    /** What two recordings have in common; where they differ, and where nothing else is promised, only the type. */
+    /** Merges two recordings, replacing differing and unstable values with type placeholders. */
     static @Nullable Object common(String name, @Nullable Object one, @Nullable Object other) {
-        if (one instanceof List && NOT_PROMISED.contains(name)) {
+        if (one instanceof List && UNSTABLE_FIELDS.contains(name)) {
             return type(one);
         }
         if (one instanceof Map<?, ?> object && other instanceof Map<?, ?> otherObject) {
@@ -149,9 +152,9 @@ final class Json {
             }
             return common;
         }
-        // The number of a key's writes, or the name of a build.
-        boolean isPromised = !NOT_PROMISED.contains(name) && !(name.equals("version") && one instanceof String);
-        return isPromised && Objects.equals(one, other) ? one : type(one);
+        // A numeric "version" belongs to a key and is stable; a string is the build's version.
+        boolean isStable = !UNSTABLE_FIELDS.contains(name) && !(name.equals("version") && one instanceof String);
+        return isStable && Objects.equals(one, other) ? one : type(one);
     }
 
     private static String type(@Nullable Object value) {
@@ -164,22 +167,24 @@ final class Json {
                                 : value instanceof Number ? "<number>" : value instanceof Boolean ? "<flag>" : "<null>";
     }
 
-    /** Adds to {@code found} what the old answer had at {@code place} and the new one has not. */
-    static void compare(String place, @Nullable Object old, @Nullable Object now, List<String> found) {
-        if (old instanceof Map<?, ?> object && now instanceof Map<?, ?> nowObject) {
+    /** Adds to {@code differences} every part of the recorded value that is missing or different in the actual one. */
+    static void compare(String path, @Nullable Object old, @Nullable Object actual, List<String> differences) {
+        if (old instanceof Map<?, ?> object && actual instanceof Map<?, ?> actualObject) {
             object.forEach((field, value) -> {
-                if (nowObject.containsKey(field)) {
-                    compare(place + "." + field, value, nowObject.get(field), found);
+                if (actualObject.containsKey(field)) {
+                    compare(path + "." + field, value, actualObject.get(field), differences);
                 } else {
-                    found.add(place + "." + field + " is gone");
+                    differences.add(path + "." + field + " is missing");
                 }
             });
-        } else if (old instanceof List<?> array && now instanceof List<?> nowArray && array.size() == nowArray.size()) {
+        } else if (old instanceof List<?> array
+                && actual instanceof List<?> actualArray
+                && array.size() == actualArray.size()) {
             for (int i = 0; i < array.size(); i++) {
-                compare(place + "[" + i + "]", array.get(i), nowArray.get(i), found);
+                compare(path + "[" + i + "]", array.get(i), actualArray.get(i), differences);
             }
-        } else if (!Objects.equals(old, now) && !type(now).equals(old)) {
-            found.add(place + " was " + write(old) + " and is " + write(now));
+        } else if (!Objects.equals(old, actual) && !type(actual).equals(old)) {
+            differences.add(path + " was " + write(old) + " and is " + write(actual));
         }
     }
 }

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write some hundred keys a second, each once, and read what they wrote, at every server in turn; how long none of
- * them got anywhere, and whether all that was acknowledged is there.
+ * Writes several hundred unique keys per second, rotating through the servers, and reads them back. Measures gaps
+ * between successful writes, and checks that no acknowledged write is lost.
  */
 final class Load implements AutoCloseable {
     static final String PREFIX = "upgrade/";
@@ -76,7 +76,7 @@ final class Load implements AutoCloseable {
             }
             reads.forEach(this::check);
         } catch (RuntimeException | Error broken) {
-            violations.add("a writer ended: " + broken);
+            violations.add("a writer failed: " + broken);
         }
     }
 
@@ -90,7 +90,7 @@ final class Load implements AutoCloseable {
         lastAppliedNanos = now;
     }
 
-    /** The longest time without an acknowledged write since the last call. */
+    /** Returns the longest time without an acknowledged write since the last call. */
     synchronized long takeGapMillis() {
         long gap = Math.max(gapNanos, System.nanoTime() - lastAppliedNanos);
         gapNanos = 0;
@@ -109,21 +109,21 @@ final class Load implements AutoCloseable {
     }
 
     private void check(URI server, Read read) {
-        Answer answer;
+        Answer response;
         try {
-            answer = read.response().join();
-        } catch (CompletionException noAnswer) {
-            return; // Which proves nothing.
+            response = read.response().join();
+        } catch (CompletionException noResponse) {
+            return; // A failed read has no result to check.
         }
-        boolean isAbsent = answer.status() == 404;
+        boolean isAbsent = response.status() == 404;
         if (isAbsent
-                || (answer.status() == 200
-                        && !value(read.key()).equals(answer.fields().get("value")))) {
-            violations.add("a stale read of " + read.key() + " at " + server + ": " + answer);
+                || (response.status() == 200
+                        && !value(read.key()).equals(response.fields().get("value")))) {
+            violations.add("a stale read of " + read.key() + " at " + server + ": " + response);
         }
     }
 
-    /** Writes no more; returns when all answers are there. */
+    /** Stops the load, and waits for the requests in flight. */
     void stop() {
         stopped = true;
         for (Thread thread : threads) {
@@ -140,14 +140,14 @@ final class Load implements AutoCloseable {
         stop();
     }
 
-    /** What is wrong with a server's content, after {@link #stop}, and with what was read before. */
+    /** Returns the violations in earlier reads and in the server's current data. Call it after {@link #stop}. */
     List<String> violations(ServerProcess server) throws IOException, InterruptedException {
         List<String> found = new ArrayList<>(violations);
         Map<String, Item> content = http.all(server.http(), PREFIX, "linearizable");
         outcomes.forEach((key, outcome) -> {
             Item item = content.get(key);
             if (item == null ? outcome == Outcome.APPLIED : outcome == Outcome.NOT_APPLIED) {
-                found.add(key + " was " + outcome + " and is " + (item == null ? "not there" : "there"));
+                found.add(key + " was " + outcome + " and is " + (item == null ? "absent" : "present"));
             } else if (item != null && (item.version() != 1 || !item.value().equals(value(key)))) {
                 found.add(key + " is " + item);
             }

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has servers of a released build write data directories and answer requests, and keeps both for the tests. */
+/** Records the data directories, backups and HTTP responses of a released build as test resources. */
 final class Recorder {
-    /** So few entries stay in the log that the rest is known by the state alone. */
+    /** Keeps the log short, so that most data exists only in the state. */
     private static final String[] SHORT_LOG = {"--compact-entries", "100", "--compact-tail", "20"};
 
     private static final int KEYS = 240;
@@ -24,15 +24,15 @@ final class Recorder {
         this.work = work;
     }
 
-    /** Answers the requests of {@code file} anew. */
+    /** Sends the requests in {@code file}, and rewrites the file with the responses. */
     void exchanges(Path file) throws IOException, InterruptedException {
-        List<Exchange> asked = Exchange.read(file);
-        Exchange.write(common(answersOfANewServer(asked, "a"), answersOfANewServer(asked, "b")), file);
+        List<Exchange> requests = Exchange.read(file);
+        Exchange.write(common(responsesOfNewServer(requests, "a"), responsesOfNewServer(requests, "b")), file);
     }
 
-    private List<Exchange> answersOfANewServer(List<Exchange> asked, String name)
+    private List<Exchange> responsesOfNewServer(List<Exchange> requests, String name)
             throws IOException, InterruptedException {
-        return responses(released.server("n1", work.resolve(name), work.resolve(name + ".log")), asked);
+        return responses(released.server("n1", work.resolve(name), work.resolve(name + ".log")), requests);
     }
 
     private static List<Exchange> common(List<Exchange> one, List<Exchange> other) {
@@ -43,18 +43,18 @@ final class Recorder {
         return common;
     }
 
-    /** Answers the requests to servers that do not lead anew. */
+    /** Records the responses of a follower, with and without a leader. */
     void clusterExchanges(Path folder) throws IOException, InterruptedException {
-        ClusterExchanges asked = new ClusterExchanges(
+        ClusterExchanges requests = new ClusterExchanges(
                 Exchange.read(folder.resolve(ClusterExchanges.FOLLOWER)),
                 Exchange.read(folder.resolve(ClusterExchanges.LEADERLESS)));
-        ClusterExchanges.Answers one = asked.of(released, Files.createDirectories(work.resolve("cluster-a")));
-        ClusterExchanges.Answers other = asked.of(released, Files.createDirectories(work.resolve("cluster-b")));
+        ClusterExchanges.Answers one = requests.of(released, Files.createDirectories(work.resolve("cluster-a")));
+        ClusterExchanges.Answers other = requests.of(released, Files.createDirectories(work.resolve("cluster-b")));
         Exchange.write(common(one.follower(), other.follower()), folder.resolve(ClusterExchanges.FOLLOWER));
         Exchange.write(common(one.leaderless(), other.leaderless()), folder.resolve(ClusterExchanges.LEADERLESS));
     }
 
-    /** A server that wrote, took another one in, let it go, and was stopped. */
+    /** Records the data directory of a server that was shut down cleanly after writes and two membership changes. */
     void stopped(Path folder) throws IOException, InterruptedException {
         Path data = work.resolve("stopped");
         CoordinationData coordination = new CoordinationData(released);
@@ -65,19 +65,19 @@ final class Recorder {
         coordination.writePassword();
         coordination.write(server, "early");
         write(server, 0, KEYS / 2);
-        ServerProcess guest = takeIn(server, "guest");
-        letGo(server, "n2");
-        guest.kill();
+        ServerProcess joining = addMember(server, "guest");
+        removeMember(server, "n2");
+        joining.kill();
         Build.compactLogs(List.of(server));
         write(server, KEYS / 2, KEYS);
         coordination.write(server, "late");
         String address = raftAddress(server);
         coordination.enableAuthentication(server);
         server.terminate();
-        keep(data, "n1", address, folder.resolve("stopped"), coordination);
+        save(data, "n1", address, folder.resolve("stopped"), coordination);
     }
 
-    /** A server that began with another one's snapshot, was left alone with it, and was killed. */
+    /** Records the data directory of a server that joined from a snapshot, became the only member and was killed. */
     void killed(Path folder) throws IOException, InterruptedException {
         CoordinationData coordination = new CoordinationData(released);
         ServerProcess first = released.server(
@@ -87,13 +87,13 @@ final class Recorder {
         coordination.writePassword();
         coordination.write(first, "early"); // Reaches n2 in a snapshot.
         write(first, 0, KEYS / 2);
-        first.terminate(); // The log is cut only up to what the state has on disk.
+        first.terminate(); // Forces a checkpoint, which log compaction needs.
         Build.start(first);
         write(first, KEYS / 2, KEYS - 20);
         KvHttp http = new KvHttp();
         Build.compactLogs(List.of(first));
-        ServerProcess second = takeIn(first, "killed");
-        letGo(first, "n1");
+        ServerProcess second = addMember(first, "killed");
+        removeMember(first, "n1");
         Build.await("n2 leads", () -> "leader".equals(http.status(second.http()).get("role")));
         first.kill();
         write(second, KEYS - 20, KEYS);
@@ -101,7 +101,7 @@ final class Recorder {
         String address = raftAddress(second);
         coordination.enableAuthentication(second);
         second.kill();
-        keep(work.resolve("killed"), "n2", address, folder.resolve("killed"), coordination);
+        save(work.resolve("killed"), "n2", address, folder.resolve("killed"), coordination);
     }
 
     /** Records a backup, and the responses of a server that the same release restored from it. */
@@ -134,31 +134,31 @@ final class Recorder {
         Exchange.write(common(one, other), folder.resolve("restored.http"));
     }
 
-    /** Starts n2 and waits until it votes. */
-    private ServerProcess takeIn(ServerProcess leader, String name) throws IOException, InterruptedException {
+    /** Starts n2, adds it to the cluster, and waits until it is a voter. */
+    private ServerProcess addMember(ServerProcess leader, String name) throws IOException, InterruptedException {
         int raftPort = Ports.free();
-        ServerProcess guest = released.server(
+        ServerProcess joining = released.server(
                 "n2", work.resolve(name), work.resolve(name + ".log"), Ports.free(), raftPort, "--join");
-        guest.start();
+        joining.start();
         String member = "{\"id\":\"n2\",\"raftAddress\":\"127.0.0.1:" + raftPort + "\"}";
-        Build.await("n2 is taken in", () -> status(leader, "POST /v1/cluster/members", member) == 201);
-        Build.await("n2 votes", () -> {
-            Exchange cluster = ask(leader, "GET /v1/cluster", "");
+        Build.await("n2 is added", () -> status(leader, "POST /v1/cluster/members", member) == 201);
+        Build.await("n2 is a voter", () -> {
+            Exchange cluster = send(leader, "GET /v1/cluster", "");
             return cluster.answer().contains("\"failureTolerance\":0")
                     && !cluster.answer().contains("\"learner\"");
         });
-        return guest;
+        return joining;
     }
 
-    /** The change before it may not be committed yet. */
-    private static void letGo(ServerProcess leader, String id) throws IOException, InterruptedException {
-        Build.await(id + " is let go", () -> status(leader, "DELETE /v1/cluster/members/" + id, "") == 200);
+    /** Retries the removal, because the previous membership change may not be committed yet. */
+    private static void removeMember(ServerProcess leader, String id) throws IOException, InterruptedException {
+        Build.await(id + " is removed", () -> status(leader, "DELETE /v1/cluster/members/" + id, "") == 200);
     }
 
-    /** Each key once; each third under a name of its own; then some again, and some no more. */
+    /** Creates keys, every third one with an idempotency key, and then overwrites some and deletes some. */
     private static void write(ServerProcess server, int from, int to) throws IOException, InterruptedException {
         for (int i = from; i < to; i++) {
-            Exchange put = i % 3 == 0 ? named(i) : Exchange.of("PUT /v1/kv/" + key(i), value(i));
+            Exchange put = i % 3 == 0 ? idempotentPut(i) : Exchange.of("PUT /v1/kv/" + key(i), value(i));
             expect(201, server, put);
         }
         for (int i = from; i < to; i += 7) {
@@ -178,18 +178,18 @@ final class Recorder {
         return "value " + i + " é" + "x".repeat(i % 50);
     }
 
-    private static Exchange named(int i) {
+    private static Exchange idempotentPut(int i) {
         return Exchange.of("PUT /v1/kv/" + key(i), value(i), "Idempotency-Key: name-" + i);
     }
 
-    private static Exchange ask(ServerProcess server, String requestLine, String body)
+    private static Exchange send(ServerProcess server, String requestLine, String body)
             throws IOException, InterruptedException {
         return Exchange.of(requestLine, body).sendTo(server);
     }
 
     private static int status(ServerProcess server, String requestLine, String body)
             throws IOException, InterruptedException {
-        return ask(server, requestLine, body).status();
+        return send(server, requestLine, body).status();
     }
 
     private static void expect(int status, ServerProcess server, String requestLine, String body)
@@ -199,46 +199,46 @@ final class Recorder {
 
     private static void expect(int status, ServerProcess server, Exchange request)
             throws IOException, InterruptedException {
-        Exchange answered = request.sendTo(server);
-        if (answered.status() != status) {
-            throw new AssertionError(answered + ", not " + status);
+        Exchange response = request.sendTo(server);
+        if (response.status() != status) {
+            throw new AssertionError(response + ", expected status " + status);
         }
     }
 
     /** Returns the address of the only member. A copy started with another one would change the membership. */
     private static String raftAddress(ServerProcess server) throws IOException, InterruptedException {
-        return ask(server, "GET /v1/cluster", "").answer().replaceFirst("(?s).*\"raftAddress\":\"([^\"]+).*", "$1");
+        return send(server, "GET /v1/cluster", "").answer().replaceFirst("(?s).*\"raftAddress\":\"([^\"]+).*", "$1");
     }
 
-    /** Packs the directory, and lets the released build say what is in it. */
-    private void keep(Path data, String id, String address, Path file, CoordinationData coordination)
+    /** Packs the data directory, and records the responses that the released build serves from it. */
+    private void save(Path data, String id, String address, Path file, CoordinationData coordination)
             throws IOException, InterruptedException {
         Path packed = Path.of(file + ".zip");
         Directories.pack(data, packed);
-        List<Exchange> questions = List.of(
+        List<Exchange> queries = List.of(
                 Exchange.of("GET /v1/kv?limit=1000", ""),
                 Exchange.of("GET /v1/kv/" + key(0), ""),
                 Exchange.of("GET /v1/cluster", ""),
                 Exchange.of("GET /v1/status", ""));
         for (int i = 0; i < KEYS; i += 21) {
-            coordination.retry(named(i));
+            coordination.retry(idempotentPut(i));
         }
-        List<Exchange> requests = new ArrayList<>(coordination.readsAfter(questions));
+        List<Exchange> requests = new ArrayList<>(coordination.readsAfter(queries));
         int reads = requests.size();
         requests.addAll(coordination.writes());
         List<Exchange> recorded =
-                common(answersFrom(packed, id, address, requests), answersFrom(packed, id, address, requests));
+                common(responsesFrom(packed, id, address, requests), responsesFrom(packed, id, address, requests));
         Exchange.write(recorded.subList(0, reads), Path.of(file + ".http"));
         if (recorded.size() > reads) {
             Exchange.write(recorded.subList(reads, recorded.size()), Path.of(file + "-writes.http"));
         }
     }
 
-    private List<Exchange> answersFrom(Path packed, String id, String address, List<Exchange> questions)
+    private List<Exchange> responsesFrom(Path packed, String id, String address, List<Exchange> queries)
             throws IOException, InterruptedException {
         Path copy = Files.createTempDirectory(work, "copy");
         Directories.unpack(packed, copy);
-        return responses(released.server(id, copy, work.resolve("copy.log"), "--advertise-raft=" + address), questions);
+        return responses(released.server(id, copy, work.resolve("copy.log"), "--advertise-raft=" + address), queries);
     }
 
     private static List<Exchange> responses(ServerProcess server, List<Exchange> requests)

@@ -13,32 +13,32 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three servers of a released build, restarted one after the other under load: first as they are, to see how long clients wait for
- * that, then with today's build. On the way one goes back, as an operator would who has doubts. One of each build comes back
- * without its data, and is filled by a leader of the other one, with a snapshot since the logs are short. If the
- * release has leases and locks, one of each is held throughout. History is turned on at the end; if the release has
- * it, it is also on and full from the start.
+ * Upgrades three servers from a release to the current build under load. A rolling restart without an upgrade first
+ * measures the baseline write gap. One server is temporarily downgraded, and one server of each build is wiped, so that
+ * it needs a snapshot in the mixed cluster.
+ *
+ * <p>If the release has leases and locks, one of each is held throughout. History is enabled at the end, or is enabled
+ * and full from the start if the release supports it.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
     /**
-     * What chance adds to one restart and not to another, on two cores that start a JVM meanwhile. Servers that do not understand
-     * each other are without a leader for longer.
+     * The allowed noise in the write gap while a JVM starts on two cores. Incompatible servers cause a longer outage.
      */
     private static final long GAP_TOLERANCE_MILLIS = 2_000;
 
     private final KvHttp http = new KvHttp();
     private final Path work;
     private final Build released;
-    private final Build today;
+    private final Build current;
     private final Map<Build, Map<String, ServerProcess>> servers;
     private final Map<String, ServerProcess> running = new TreeMap<>();
 
-    RollingUpgrade(Build released, Build today, Path work) throws IOException {
+    RollingUpgrade(Build released, Build current, Path work) throws IOException {
         this.work = work;
         this.released = released;
-        this.today = today;
+        this.current = current;
         Map<String, Integer> raftPorts = new TreeMap<>();
         Map<String, Integer> httpPorts = new TreeMap<>();
         for (String id : IDS) {
@@ -47,13 +47,13 @@ final class RollingUpgrade implements AutoCloseable {
         }
         String peers =
                 IDS.stream().map(id -> id + "=127.0.0.1:" + raftPorts.get(id)).collect(Collectors.joining(","));
-        servers = Map.of(released, new TreeMap<>(), today, new TreeMap<>());
-        servers.forEach((build, its) -> {
+        servers = Map.of(released, new TreeMap<>(), current, new TreeMap<>());
+        servers.forEach((build, byId) -> {
             for (String id : IDS) {
                 int httpPort = httpPorts.getOrDefault(id, 0);
                 int raftPort = raftPorts.getOrDefault(id, 0);
                 Path log = work.resolve(id + ".log");
-                its.put(
+                byId.put(
                         id,
                         build.server(
                                 id,
@@ -73,7 +73,7 @@ final class RollingUpgrade implements AutoCloseable {
 
     private record Step(String id, Build build, boolean isWiped) {}
 
-    /** What was wrong; empty: nothing. */
+    /** Runs the upgrade, and returns the violations. */
     List<String> run() throws IOException, InterruptedException {
         for (String id : IDS) {
             server(released, id).start();
@@ -88,24 +88,24 @@ final class RollingUpgrade implements AutoCloseable {
         LargeHistory history = Releases.hasVersion6(released.name()) ? new LargeHistory(server(released, "n1")) : null;
         violations.addAll(writeAndReplay(history));
         try (Load load = Load.start(List.copyOf(running.values()))) {
-            long usual = 0;
+            long baselineGap = 0;
             for (String id : IDS) {
-                usual = Math.max(usual, replace(id, released, false, load));
+                baselineGap = Math.max(baselineGap, replace(id, released, false, load));
             }
             List<Step> steps = List.of(
-                    new Step("n1", today, true),
-                    new Step("n2", today, false),
+                    new Step("n1", current, true),
+                    new Step("n2", current, false),
                     new Step("n2", released, true),
-                    new Step("n2", today, false),
-                    new Step("n3", today, false));
+                    new Step("n2", current, false),
+                    new Step("n3", current, false));
             for (Step step : steps) {
                 if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
-                    violations.addAll(HistoryCheck.isRefused(server(today, "n1")));
+                    violations.addAll(HistoryCheck.isRefused(server(current, "n1")));
                 }
                 long gap = replace(step.id(), step.build(), step.isWiped(), load);
-                if (gap > usual + GAP_TOLERANCE_MILLIS) {
+                if (gap > baselineGap + GAP_TOLERANCE_MILLIS) {
                     violations.add("no write for " + gap + " ms as " + step.id() + " became "
-                            + step.build().name() + "; a restart without a change took " + usual + " ms");
+                            + step.build().name() + "; a restart without a change took " + baselineGap + " ms");
                 }
                 if (held != null) {
                     held.verify();
@@ -117,7 +117,7 @@ final class RollingUpgrade implements AutoCloseable {
             if (history != null) {
                 // History now omits large values. One server gets such changes in a snapshot, and must replay them.
                 violations.addAll(writeAndReplay(history));
-                replace("n2", today, true, load);
+                replace("n2", current, true, load);
                 violations.addAll(writeAndReplay(history));
             }
             load.stop();
@@ -127,18 +127,20 @@ final class RollingUpgrade implements AutoCloseable {
             }
             for (String id : IDS) {
                 awaitCaughtUp(id);
-                violations.addAll(load.violations(server(today, id)));
-                Map<String, String> status = http.status(server(today, id).http());
+                violations.addAll(load.violations(server(current, id)));
+                Map<String, String> status = http.status(server(current, id).http());
                 if (!"0".equals(status.get("setAsideStores")) || "0".equals(status.get("comparedIndex"))) {
-                    violations.add(id + " had another state than the others, or it was not compared: " + status);
+                    violations.add(id + " diverged, or its state was never compared: " + status);
                 }
             }
             System.out.println(
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
-                            + usual + " ms at most");
+                            + baselineGap + " ms at most");
         }
         violations.addAll(
-                Releases.hasVersion7(released.name()) ? downgradeNeedsRestore() : downgradeIsRefused(history));
+                Releases.hasVersion7(released.name())
+                        ? checkDowngradeNeedsRestore()
+                        : checkDowngradeIsRejected(history));
         return violations;
     }
 
@@ -149,31 +151,33 @@ final class RollingUpgrade implements AutoCloseable {
         if (Releases.hasVersion7(released.name())) {
             replace("n1", released, false, load);
             violations.addAll(writeAndReplay(history));
-            replace("n1", today, false, load);
+            replace("n1", current, false, load);
         }
         violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
         return violations;
     }
 
     /** Checks that a release with the same formats restores a backup of the upgraded cluster, but cannot rejoin it. */
-    private List<String> downgradeNeedsRestore() throws IOException, InterruptedException {
-        released.restore(HistoryCheck.backup(server(today, "n1"), today, work), work);
-        return stateIsRefused("uses commands of version 8");
+    private List<String> checkDowngradeNeedsRestore() throws IOException, InterruptedException {
+        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
+        return checkStateIsRejected("uses commands of version 8");
     }
 
-    private List<String> stateIsRefused(String reason) throws IOException, InterruptedException {
+    private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
         running.put("n1", server(released, "n1"));
-        return HistoryCheck.stateIsRefused(server(today, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
+        return HistoryCheck.stateIsRefused(
+                server(current, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
     }
 
-    private List<String> downgradeIsRefused(@Nullable LargeHistory history) throws IOException, InterruptedException {
+    private List<String> checkDowngradeIsRejected(@Nullable LargeHistory history)
+            throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         if (!Releases.hasOnlyKeys(released.name())) {
             int format = history == null ? 2 : 3;
-            violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work, format));
+            violations.addAll(HistoryCheck.backupIsRefused(server(current, "n1"), released, current, work, format));
         }
         if (history != null) {
-            violations.addAll(stateIsRefused("was written in format 4"));
+            violations.addAll(checkStateIsRejected("was written in format 4"));
         }
         return violations;
     }
@@ -183,19 +187,21 @@ final class RollingUpgrade implements AutoCloseable {
     }
 
     private ServerProcess server(Build build, String id) {
-        Map<String, ServerProcess> its = servers.getOrDefault(build, Map.of());
-        ServerProcess server = its.get(id);
+        Map<String, ServerProcess> byId = servers.getOrDefault(build, Map.of());
+        ServerProcess server = byId.get(id);
         if (server == null) {
             throw new IllegalArgumentException(id + " of " + build);
         }
         return server;
     }
 
-    /** Restarts one server as one of that build; returns for how many milliseconds no write was acknowledged. */
+    /**
+     * Restarts a server with the given build, and returns the longest gap between acknowledged writes in milliseconds.
+     */
     private long replace(String id, Build build, boolean isWiped, Load load) throws IOException, InterruptedException {
         load.takeGapMillis();
         ServerProcess before = running.getOrDefault(id, server(build, id));
-        boolean led = "leader".equals(http.status(before.http()).get("role"));
+        boolean wasLeader = "leader".equals(http.status(before.http()).get("role"));
         long membership = membershipRevision(before);
         int exit = before.terminate();
         if (isWiped) {
@@ -210,8 +216,8 @@ final class RollingUpgrade implements AutoCloseable {
         }
         awaitCaughtUp(id);
         long gap = load.takeGapMillis();
-        System.out.println(id + (led ? ", which led," : "") + " ended with " + exit + " and is " + build.name()
-                + " now" + (isWiped ? ", filled anew from entry " + firstIndex(after) : "") + "; no write for " + gap
+        System.out.println(id + (wasLeader ? ", the leader," : "") + " exited with " + exit + " and is " + build.name()
+                + " now" + (isWiped ? ", resynced from entry " + firstIndex(after) : "") + "; no write for " + gap
                 + " ms at most");
         return gap;
     }
@@ -221,23 +227,23 @@ final class RollingUpgrade implements AutoCloseable {
         return Long.parseLong(cluster.field("membershipRevision"));
     }
 
-    /** More than 1: it began with a snapshot. */
+    /** Returns the first log index, which is above 1 after a snapshot. */
     private String firstIndex(ServerProcess server) {
         return http.status(server.http()).getOrDefault("firstLogIndex", "?");
     }
 
-    /** As an operator would, before the next one: else two of three might lack what is new. */
+    /** Waits until the cluster tolerates a failure again, as an operator must before restarting the next server. */
     private void awaitCaughtUp(String id) throws IOException, InterruptedException {
         ServerProcess server = running.getOrDefault(id, server(released, id));
         Build.await(server + " is ready", () -> {
             if (!server.isAlive()) {
-                throw new AssertionError(server + " ended with exit code " + server.awaitExit());
+                throw new AssertionError(server + " exited with code " + server.awaitExit());
             }
             return http.isReady(server.http());
         });
-        List<Exchange> question = List.of(Exchange.of("GET /v1/cluster", ""));
+        List<Exchange> request = List.of(Exchange.of("GET /v1/cluster", ""));
         Build.await("all are voters", () -> {
-            String cluster = Exchange.repeat(question, server).get(0).answer();
+            String cluster = Exchange.repeat(request, server).get(0).answer();
             return cluster.contains("\"failureTolerance\":1") && !cluster.contains("\"learner\"");
         });
     }

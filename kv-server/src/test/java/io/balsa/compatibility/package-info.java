@@ -1,7 +1,7 @@
 /**
- * What a release must still do for what earlier ones left behind: open their data, stand beside their servers, answer their
- * clients. {@code kv-server/compatibility} records what a released commit writes and answers, and the tests here hold today's
- * build to it. The promises are in {@code docs/COMPATIBILITY.md}.
+ * Checks that the current build can open the data of earlier releases, run in a cluster with them, and serve their
+ * clients. {@code kv-server/compatibility} records each release's data and responses. The guarantees are in
+ * {@code docs/COMPATIBILITY.md}.
  */
 @NullMarked
 package io.balsa.compatibility;

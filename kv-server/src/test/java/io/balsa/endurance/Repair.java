@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Brings the cluster back to health with nothing but the advice of {@code balsa doctor}, and tests its claims on the way. */
+/** Repairs the cluster using only the advice of {@code balsa doctor}, and verifies the reported failure tolerance. */
 final class Repair {
     private static final Duration REPAIR_MAX = Duration.ofMinutes(5);
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(30);
@@ -55,14 +55,14 @@ final class Repair {
 
     /** Returns what is still wrong, or an empty string. */
     private String step() throws IOException {
-        JsonObject cluster = ask("member", "list", "-o", "json");
+        JsonObject cluster = runJson("member", "list", "-o", "json");
         boolean claimsTolerance = cluster.number("currentFailureTolerance", 0) > 0;
         if (claimsTolerance && !isClaimTested) {
             isClaimTested = true;
             killOneAndWrite();
             return "a server is restarting";
         }
-        List<JsonObject> findings = ask("doctor", "--json").objects("findings");
+        List<JsonObject> findings = runJson("doctor", "--json").objects("findings");
         for (JsonObject finding : findings) {
             if (follow(finding, claimsTolerance)) {
                 events.accept("followed " + finding.text("name"));
@@ -129,12 +129,12 @@ final class Repair {
                         .map(server -> server.process.http())
                         .allMatch(server -> http.isReady(server)
                                 && http.get(server, "probe", "linearizable")
-                                        .thenApply(answer -> answer.body().contains(value))
+                                        .thenApply(response -> response.body().contains(value))
                                         .exceptionally(failure -> false)
                                         .join());
     }
 
-    private JsonObject ask(String... command) {
+    private JsonObject runJson(String... command) {
         String endpoints = servers.stream()
                 .map(server -> server.process.http().toString())
                 .collect(Collectors.joining(",", "--endpoints=", ""));

@@ -11,7 +11,7 @@ import java.util.List;
 public final class AllMethods {
     private AllMethods() {}
 
-    /** Returns them in the order of their names. */
+    /** Returns all methods, sorted by name. */
     public static List<Method<?, ?>> list() {
         List<Method<?, ?>> methods = new ArrayList<>();
         for (Field field : Methods.class.getFields()) {

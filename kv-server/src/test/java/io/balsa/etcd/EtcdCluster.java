@@ -19,7 +19,6 @@ import java.util.Optional;
 
 /** Real servers in this JVM with the etcd port open. Its election timeouts are long, so that a busy machine causes no election. */
 public final class EtcdCluster implements AutoCloseable {
-    /** One server. */
     public record Peer(LocalNode node, int port) {
         public EtcdClient connect() {
             return EtcdClient.connect(port);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
-/** Three servers, each with its data on a {@link LoopDisk} of its own, and the {@link History} of what was written to them. */
+/** Three servers, each on its own {@link LoopDisk}, and the {@link History} of the writes sent to them. */
 final class Cluster implements AutoCloseable {
     private static final long AWAIT_NANOS_MAX = 90_000_000_000L;
 
@@ -26,16 +26,16 @@ final class Cluster implements AutoCloseable {
     private final History history = new History();
 
     /**
-     * Started, with a leader.
+     * Starts a cluster and waits for a leader.
      *
-     * @param work where the disks are made
-     * @param logs where the servers' output goes
-     * @param java what runs {@code balsa}
+     * @param work the directory for the disk images
+     * @param logs the directory for the servers' output
+     * @param java the command that runs {@code balsa}
      */
     static Cluster start(Path work, Path logs, List<String> java, List<Cluster> opened)
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster();
-        opened.add(cluster); // Before anything is made, so that it is undone whatever happens.
+        opened.add(cluster); // Register first, so that a partial start is cleaned up too.
         Map<String, Integer> ports = new TreeMap<>();
         for (String id : List.of("n1", "n2", "n3")) {
             ports.put(id, Ports.free());
@@ -78,15 +78,14 @@ final class Cluster implements AutoCloseable {
         logs.put(server, log);
     }
 
-    /** Waits for what soon is so; throws AssertionError when it is not. */
+    /** Waits for a condition, and throws {@link AssertionError} on timeout. */
     static void await(String what, Callable<Boolean> condition) throws InterruptedException {
-        if (!comesTrue(AWAIT_NANOS_MAX, condition)) {
-            throw new AssertionError("in vain: " + what);
+        if (!becomesTrue(AWAIT_NANOS_MAX, condition)) {
+            throw new AssertionError("timed out waiting for: " + what);
         }
     }
 
-    /** Whether it becomes true within that time. */
-    static boolean comesTrue(long nanosMax, Callable<Boolean> condition) throws InterruptedException {
+    static boolean becomesTrue(long nanosMax, Callable<Boolean> condition) throws InterruptedException {
         long end = System.nanoTime() + nanosMax;
         try {
             while (!condition.call()) {
@@ -127,34 +126,34 @@ final class Cluster implements AutoCloseable {
         return List.copyOf(disks.values());
     }
 
-    /** What the server has printed since it was first started. */
+    /** Returns the server's output across all of its restarts. */
     String log(ServerProcess server) throws IOException {
         return Files.readString(Objects.requireNonNull(logs.get(server)));
     }
 
-    /** Starts those that do not run, and waits until all are ready. */
+    /** Starts all stopped servers, and waits until every server is ready. */
     void startAll() throws IOException, InterruptedException {
         start(servers());
     }
 
-    /** Starts those of them that do not run, and waits until all of them are ready. */
-    void start(List<ServerProcess> these) throws IOException, InterruptedException {
-        for (ServerProcess server : these) {
+    /** Starts the given servers if they are stopped, and waits until they are ready. */
+    void start(List<ServerProcess> targets) throws IOException, InterruptedException {
+        for (ServerProcess server : targets) {
             if (!server.isAlive()) {
                 server.start();
             }
         }
-        for (ServerProcess server : these) {
+        for (ServerProcess server : targets) {
             await(server + " is ready", () -> {
                 if (!server.isAlive()) {
-                    throw new AssertionError(server + " ended with exit code " + server.awaitExit());
+                    throw new AssertionError(server + " exited with code " + server.awaitExit());
                 }
                 return kv.isReady(server.http());
             });
         }
     }
 
-    /** The one among them that says that it leads, as soon as one does. */
+    /** Waits until one of the given servers reports the leader role, and returns it. */
     ServerProcess awaitLeader(List<ServerProcess> among) throws InterruptedException {
         List<ServerProcess> found = new ArrayList<>();
         await("a leader among " + among, () -> {
@@ -173,43 +172,43 @@ final class Cluster implements AutoCloseable {
         return awaitLeader(servers());
     }
 
-    /** The index of the server's last entry; -1 when it does not say. */
+    /** Returns the server's last log index, or -1 if it does not respond. */
     long lastLogIndex(ServerProcess server) {
         return Long.parseLong(kv.status(server.http()).getOrDefault("lastLogIndex", "-1"));
     }
 
-    /** Holds the content of each of them to the history. Nothing may be written meanwhile. */
-    void verify(List<ServerProcess> these) throws IOException, InterruptedException {
+    /** Checks each server's data against the history and against the other servers. The load must be stopped. */
+    void verify(List<ServerProcess> targets) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 5; attempt++) {
-            String before = awaitEqual(these);
+            String before = awaitConvergence(targets);
             Map<ServerProcess, Map<String, Item>> contents = new LinkedHashMap<>();
-            for (ServerProcess server : these) {
+            for (ServerProcess server : targets) {
                 contents.put(server, kv.all(server.http(), History.PREFIX, "stale"));
             }
-            // A write whose client had given up may still come in between two servers' answers.
-            if (before.equals(awaitEqual(these))) {
-                contents.forEach((server, content) -> history.judge(server.id(), content));
+            // A write that timed out may still commit while the servers are being read.
+            if (before.equals(awaitConvergence(targets))) {
+                contents.forEach((server, content) -> history.check(server.id(), content));
                 Map<String, Item> first = contents.values().iterator().next();
                 contents.forEach((server, content) -> {
                     if (!content.equals(first)) {
-                        history.violation(server.id() + " holds something else than "
-                                + these.get(0).id());
+                        history.violation(server.id() + " has different data from "
+                                + targets.get(0).id());
                     }
                 });
                 return;
             }
         }
-        throw new AssertionError("writes go on though nobody writes");
+        throw new AssertionError("the log keeps growing although the load has stopped");
     }
 
-    /** Waits until they have applied all of the same log; returns how far. */
-    private String awaitEqual(List<ServerProcess> these) throws InterruptedException {
+    /** Waits until the servers have applied the same complete log, and returns their applied index and revision. */
+    private String awaitConvergence(List<ServerProcess> targets) throws InterruptedException {
         List<String> last = new ArrayList<>();
-        await("the same log applied by " + these, () -> {
+        await("the same log applied by " + targets, () -> {
             last.clear();
-            for (ServerProcess server : these) {
+            for (ServerProcess server : targets) {
                 if (!server.isAlive()) {
-                    throw new AssertionError(server + " ended with exit code " + server.awaitExit());
+                    throw new AssertionError(server + " exited with code " + server.awaitExit());
                 }
                 Map<String, String> status = kv.status(server.http());
                 String applied = status.get("lastApplied");
@@ -223,7 +222,7 @@ final class Cluster implements AutoCloseable {
         return last.get(0);
     }
 
-    /** Ends every process, and takes every disk away. Goes on where something fails; throws the last failure. */
+    /** Kills all servers and removes their disks. Continues after a failure, and throws the last one. */
     @Override
     public synchronized void close() throws IOException {
         IOException failure = null;

@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * While a server is down, bits of its files flip or pages turn to zeros. It sets its store aside and is filled by its peers, by
- * itself, or what is damaged is in no use; it never serves anything wrong, and the others go on.
+ * Flips bits and zeroes pages in the files of a stopped server. Unless only unused space was hit, the server must
+ * quarantine its store and resync automatically. It must never serve corrupt data, and the cluster must stay available.
  */
 final class DamagedPages implements Scenario {
     private static final int PAGE_BYTES = 4096;
@@ -24,7 +24,7 @@ final class DamagedPages implements Scenario {
 
     private final Random random = new Random();
 
-    /** The same in all rounds: it may be still without a vote when the next begins. */
+    /** The same server in all rounds, because it may still be a learner when the next round starts. */
     private String victimId = "";
 
     private enum Damage {
@@ -47,18 +47,18 @@ final class DamagedPages implements Scenario {
     }
 
     @Override
-    public String story() {
-        return "bits flip and pages turn to zeros in log/ and state/ of a server that is down: it heals, nothing wrong is served";
+    public String description() {
+        return "bits are flipped and pages zeroed in log/ and state/ of a stopped server: it recovers and serves no corrupt data";
     }
 
     @Override
-    public Plant control() {
-        return Plant.NO_CHECKSUMS;
+    public PlantedBug control() {
+        return PlantedBug.NO_CHECKSUMS;
     }
 
     @Override
-    public String controlSays() {
-        return "another value";
+    public String expectedControlFailure() {
+        return "an unexpected value";
     }
 
     @Override
@@ -85,23 +85,26 @@ final class DamagedPages implements Scenario {
         verify(trial, victim, where);
         boolean found = cluster.log(victim).substring(before).contains(" quarantined its corrupt store in ");
         String what = damage.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        trial.saw("damage (" + what + "): "
-                + (found ? "set aside, and filled by its peers" : "in no use, the content is right"));
-        trial.goOn();
-        Cluster.await(victim + " votes again", () -> votes(cluster.log(victim)));
-        removeSetAsides(cluster.disk(victim).data());
+        trial.count("damage (" + what + "): " + (found ? "quarantined and resynced" : "only unused space was hit"));
+        trial.restartLoad();
+        Cluster.await(victim + " is a voter again", () -> isVoter(cluster.log(victim)));
+        deleteQuarantinedStores(cluster.disk(victim).data());
         trial.load().awaitAcknowledged(50);
     }
 
-    /** As of the last membership that it has told. */
-    private static boolean votes(String log) {
-        String[] told = log.split("membership is now ", -1);
-        return told.length > 1
-                && !told[told.length - 1].lines().findFirst().orElse("").contains("(learner)");
+    /** Returns whether the last membership in the server's log has no learner. */
+    private static boolean isVoter(String log) {
+        String[] memberships = log.split("membership is now ", -1);
+        return memberships.length > 1
+                && !memberships[memberships.length - 1]
+                        .lines()
+                        .findFirst()
+                        .orElse("")
+                        .contains("(learner)");
     }
 
-    /** As a person would who has looked at them: a server keeps but a few. */
-    private static void removeSetAsides(Path data) throws IOException {
+    /** Cleans up as an operator would, because a server keeps only a few quarantined stores. */
+    private static void deleteQuarantinedStores(Path data) throws IOException {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> stores = Files.newDirectoryStream(data, "set-aside-*")) {
             for (Path store : stores) {
@@ -115,73 +118,78 @@ final class DamagedPages implements Scenario {
         }
     }
 
-    /** Until a key is in a checkpoint that is written no more: what replays the log shall not hide its damage. */
+    /**
+     * Waits until a checkpoint contains a key that is never written again, so that log replay cannot hide its
+     * corruption.
+     */
     private static void awaitCheckpoint(Trial trial, Path state) throws InterruptedException {
-        String value = trial.written(trial.cluster().servers()).value(1);
+        String value = trial.writeNewKey(trial.cluster().servers()).value(1);
         List<byte[]> metaBefore = new ArrayList<>();
         Cluster.await("a checkpoint with " + value, () -> {
             byte[] content = Files.readAllBytes(state);
             byte[] meta = Arrays.copyOf(content, 2 * PAGE_BYTES);
-            if (places(content, value).isEmpty()) {
+            if (offsets(content, value).isEmpty()) {
                 metaBefore.clear();
                 metaBefore.add(meta);
                 return false;
             }
-            // The value's page is written first; the transaction counts as soon as a meta page tells of it.
+            // LMDB writes the value's page first, and commits by updating a meta page.
             return metaBefore.isEmpty() || !Arrays.equals(meta, metaBefore.get(0));
         });
     }
 
-    /** Holds the whole content to the history; a server that only now meets the damage heals on the way. */
+    /**
+     * Checks all data against the history. Retries, because a server may detect the corruption only during these reads.
+     */
     private static void verify(Trial trial, ServerProcess victim, String where) throws InterruptedException {
         int before = trial.history().violations().size();
         Cluster.await("the content of all servers, after damage: " + where, () -> {
             if (!victim.isAlive()) {
-                throw new AssertionError(victim + " ended with exit code " + victim.awaitExit() + " after " + where);
+                throw new AssertionError(victim + " exited with code " + victim.awaitExit() + " after " + where);
             }
             try {
                 trial.cluster().verify(trial.cluster().servers());
                 return true;
-            } catch (IOException noAnswer) {
+            } catch (IOException noResponse) {
                 return false;
             }
         });
         if (trial.history().violations().size() > before) {
-            trial.history().violation("wrong after damage: " + victim + ": " + where);
+            trial.history().violation("incorrect data after corruption: " + victim + ": " + where);
         }
     }
 
-    /** Returns what was done. */
+    /** Corrupts the file, and returns a description of the changes. */
     private String damage(Path file, Damage damage) throws IOException {
         byte[] content = Files.readAllBytes(file);
-        List<Integer> places = new ArrayList<>();
+        List<Integer> offsets = new ArrayList<>();
         switch (damage) {
             case LOG_BITS, STATE_BITS -> {
                 for (int i = 0; i < FLIPS; i++) {
-                    int at = usedPage(content) * PAGE_BYTES + random.nextInt(PAGE_BYTES);
+                    int at = randomUsedPage(content) * PAGE_BYTES + random.nextInt(PAGE_BYTES);
                     content[at] ^= (byte) (1 << random.nextInt(8));
-                    places.add(at);
+                    offsets.add(at);
                 }
             }
             case LOG_PAGE, STATE_PAGE -> {
-                int at = usedPage(content) * PAGE_BYTES;
+                int at = randomUsedPage(content) * PAGE_BYTES;
                 Arrays.fill(content, at, at + PAGE_BYTES, (byte) 0);
-                places.add(at);
+                offsets.add(at);
             }
             case VALUES -> {
-                // Of a value "faults/7#12#xx…" the x, of the key itself nothing.
-                for (int at : places(content, "#x")) {
+                // Flip a bit in the padding of each value, such as "faults/7#12#xx…", and leave the keys intact.
+                for (int at : offsets(content, "#x")) {
                     content[at + 1] ^= 1;
-                    places.add(at + 1);
+                    offsets.add(at + 1);
                 }
             }
         }
         Files.write(file, content);
-        return file + ": " + damage + " at " + places.subList(0, Math.min(5, places.size()));
+        return file + ": " + damage + " at " + offsets.subList(0, Math.min(5, offsets.size()));
     }
 
-    /** One that is not all zeros. */
-    private int usedPage(byte[] content) {
+    /** Returns the number of a random page that is not all zeros. */
+    private int randomUsedPage(byte[] content) {
         while (true) {
             int page = random.nextInt(content.length / PAGE_BYTES);
             for (int at = page * PAGE_BYTES; at < (page + 1) * PAGE_BYTES; at++) {
@@ -192,18 +200,18 @@ final class DamagedPages implements Scenario {
         }
     }
 
-    private static List<Integer> places(byte[] content, String text) {
+    private static List<Integer> offsets(byte[] content, String text) {
         byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
-        List<Integer> places = new ArrayList<>();
+        List<Integer> offsets = new ArrayList<>();
         for (int at = 0; at + wanted.length <= content.length; at++) {
             int matched = 0;
             while (matched < wanted.length && content[at + matched] == wanted[matched]) {
                 matched++;
             }
             if (matched == wanted.length) {
-                places.add(at);
+                offsets.add(at);
             }
         }
-        return places;
+        return offsets;
     }
 }

@@ -5,15 +5,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The leader's disk reports an error: it must halt with a message, and the others go on. */
+/** Makes the leader's disk return errors. The leader must halt with a message, and the other servers must continue. */
 final class FailingDisk implements Scenario {
-    /** What fails. */
     enum Cause {
         IO_ERROR,
         READ_ONLY
     }
 
-    /** Not one can be written any more, but what was proposed counts for a moment. */
+    /** The allowed log growth after the fault. Proposed entries briefly count as appended before their write fails. */
     private static final int ENTRIES_MAX = 100;
 
     private final Cause cause;
@@ -28,25 +27,25 @@ final class FailingDisk implements Scenario {
     }
 
     @Override
-    public String story() {
+    public String description() {
         return cause == Cause.IO_ERROR
                 ? "the leader's flushes, or its writes, fail with EIO (strace): it halts with a message"
                 : "an error makes the leader's file system read-only: it halts with a message";
     }
 
     @Override
-    public List<String> tools() {
+    public List<String> requiredTools() {
         return cause == Cause.IO_ERROR ? List.of("strace") : List.of("e2fsck");
     }
 
     @Override
-    public Plant control() {
-        return Plant.GOES_ON;
+    public PlantedBug control() {
+        return PlantedBug.IGNORES_FAILED_COMMIT;
     }
 
     @Override
-    public String controlSays() {
-        return "goes on: ";
+    public String expectedControlFailure() {
+        return "fault ignored: ";
     }
 
     @Override
@@ -54,17 +53,17 @@ final class FailingDisk implements Scenario {
         Cluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(50);
         ServerProcess leader = cluster.awaitLeader();
-        SickServer sick = new SickServer(trial, leader);
+        FaultyServer faulty = new FaultyServer(trial, leader);
         if (cause == Cause.IO_ERROR) {
             Process tracer = inject(leader, number % 2 == 0 ? "fdatasync" : "pwrite64");
             try {
-                react(trial, leader, sick, () -> {});
+                injectAndCheck(trial, leader, faulty, () -> {});
             } finally {
                 tracer.destroy();
                 tracer.waitFor(10, TimeUnit.SECONDS);
             }
         } else {
-            react(trial, leader, sick, cluster.disk(leader)::becomeReadOnly);
+            injectAndCheck(trial, leader, faulty, cluster.disk(leader)::becomeReadOnly);
         }
         if (leader.isAlive()) {
             leader.kill();
@@ -76,20 +75,20 @@ final class FailingDisk implements Scenario {
         trial.load().awaitAcknowledged(50);
     }
 
-    private static void react(Trial trial, ServerProcess leader, SickServer sick, Trial.Fault fault)
+    private static void injectAndCheck(Trial trial, ServerProcess leader, FaultyServer faulty, Trial.Fault fault)
             throws IOException, InterruptedException {
         if (trial.isControl()) {
-            fault.strike();
+            fault.inject();
         } else {
-            trial.strikeAndMeasure(trial.cluster().othersThan(leader), () -> {
-                fault.strike();
-                Cluster.comesTrue(10_000_000_000L, () -> !leader.isAlive());
+            trial.injectAndMeasure(trial.cluster().othersThan(leader), () -> {
+                fault.inject();
+                Cluster.becomesTrue(10_000_000_000L, () -> !leader.isAlive());
             });
         }
-        sick.awaitReaction(false, ENTRIES_MAX);
+        faulty.awaitReaction(false, ENTRIES_MAX);
     }
 
-    /** From now on the system call fails in that process. */
+    /** Attaches strace to the server, so that the system call fails with EIO until the returned process ends. */
     private static Process inject(ServerProcess server, String call) throws IOException {
         return new ProcessBuilder(
                         "strace",

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code kv-server/faults}: runs the scenarios on one cluster of the executable jar, then each of them once
- * against its planted bug, and prints what was seen. Exits with 1 when something was lost or wrong, or a bug got away.
+ * The {@code kv-server/faults} command. Runs the scenarios on a cluster of the executable jar, and then each one
+ * against its planted bug. Exits with 1 if a scenario fails or a planted bug is not caught.
  */
 public final class Faults {
     private static final Path JAR = Path.of("target/kv-server.jar");
@@ -24,7 +24,7 @@ public final class Faults {
 
     private final Path work;
     private final List<Cluster> opened = Collections.synchronizedList(new ArrayList<>());
-    private final Map<String, Integer> seen = new TreeMap<>();
+    private final Map<String, Integer> eventCounts = new TreeMap<>();
     private final Map<String, List<Double>> gapsMillis = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
     private long acknowledged;
@@ -46,17 +46,17 @@ public final class Faults {
                 System.out.printf(
                         "%-14s %s%n%14s control: %s%n",
                         scenario.name(),
-                        scenario.story(),
+                        scenario.description(),
                         "",
-                        scenario.control().bug());
+                        scenario.control().description());
             }
             return;
         }
         Faults faults = new Faults(options.work());
-        Thread undo = new Thread(faults::closeAll, "undo");
-        Runtime.getRuntime().addShutdownHook(undo);
+        Thread cleanup = new Thread(faults::closeAll, "undo");
+        Runtime.getRuntime().addShutdownHook(cleanup);
         int failed = faults.run(options);
-        Runtime.getRuntime().removeShutdownHook(undo);
+        Runtime.getRuntime().removeShutdownHook(cleanup);
         faults.closeAll();
         System.exit(failed == 0 ? 0 : 1);
     }
@@ -74,16 +74,16 @@ public final class Faults {
                     case "--only" -> only = args[++i];
                     case "--rounds" -> rounds = Integer.parseInt(args[++i]);
                     case "--work" -> work = Path.of(args[++i]);
-                    default -> throw new IllegalArgumentException("there is no option " + args[i]);
+                    default -> throw new IllegalArgumentException("unknown option " + args[i]);
                 }
             }
             String name = only;
             if (name != null
                     && Scenario.all().stream().noneMatch(each -> each.name().equals(name))) {
-                throw new IllegalArgumentException("there is no scenario " + name + "; see --list");
+                throw new IllegalArgumentException("unknown scenario " + name + "; see --list");
             }
             if (rounds < 1) {
-                throw new IllegalArgumentException("--rounds is at least 1");
+                throw new IllegalArgumentException("--rounds must be at least 1");
             }
             return new Options(only, rounds, list, work == null ? Files.createTempDirectory("balsa-faults") : work);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException | IOException wrong) {
@@ -97,26 +97,27 @@ public final class Faults {
     private int run(Options options) throws InterruptedException {
         List<Scenario> scenarios = new ArrayList<>();
         for (Scenario scenario : Scenario.all()) {
-            List<String> missing =
-                    scenario.tools().stream().filter(tool -> !Shell.has(tool)).toList();
+            List<String> missing = scenario.requiredTools().stream()
+                    .filter(tool -> !Shell.isInstalled(tool))
+                    .toList();
             if (options.only() != null && !options.only().equals(scenario.name())) {
                 continue;
             }
             if (!missing.isEmpty()) {
-                say("SKIPPED: %s, for want of %s", scenario.name(), String.join(", ", missing));
+                print("SKIPPED: %s, which requires %s", scenario.name(), String.join(", ", missing));
                 continue;
             }
             scenarios.add(scenario);
         }
         runOnOneCluster(scenarios, options.rounds());
         for (Scenario scenario : scenarios) {
-            control(scenario);
+            runControl(scenario);
         }
         summarize(scenarios.size());
         return failures.size();
     }
 
-    /** One after the other; on a new cluster after a failure. */
+    /** Runs the scenarios in sequence, replacing the cluster only after a failure. */
     private void runOnOneCluster(List<Scenario> scenarios, int rounds) throws InterruptedException {
         Cluster cluster = null;
         for (Scenario scenario : scenarios) {
@@ -131,7 +132,7 @@ public final class Faults {
                         scenario.round(trial, round);
                     }
                     trial.verify();
-                    note(scenario, trial);
+                    collectResults(scenario, trial);
                 }
             } catch (IOException | AssertionError failure) {
                 violations.add(String.valueOf(failure.getMessage()));
@@ -139,32 +140,32 @@ public final class Faults {
             if (cluster != null) {
                 violations.addAll(cluster.history().violations());
             }
-            say(
+            print(
                     "%s %s: %d rounds, %.0f s",
                     violations.isEmpty() ? "ok    " : "FAILED",
                     scenario.name(),
                     rounds,
                     (System.nanoTime() - start) / 1e9);
             violations.forEach(violation -> failures.add(scenario.name() + ": " + violation));
-            violations.forEach(violation -> say("       %s", violation));
+            violations.forEach(violation -> print("       %s", violation));
             if (!violations.isEmpty()) {
-                end(cluster);
+                finish(cluster);
                 cluster = null;
             }
         }
-        end(cluster);
+        finish(cluster);
     }
 
-    private void note(Scenario scenario, Trial trial) {
-        trial.seen().forEach((what, count) -> seen.merge(what, count, Integer::sum));
-        trial.seen().forEach((what, count) -> say("       %s: %d", what, count));
+    private void collectResults(Scenario scenario, Trial trial) {
+        trial.eventCounts().forEach((what, count) -> eventCounts.merge(what, count, Integer::sum));
+        trial.eventCounts().forEach((what, count) -> print("       %s: %d", what, count));
         if (!trial.gapsMillis().isEmpty()) {
             gapsMillis.put(scenario.name(), trial.gapsMillis());
         }
     }
 
-    /** Adds up what the cluster's history says, and takes the cluster away. */
-    private void end(@Nullable Cluster cluster) {
+    /** Adds the cluster's counters to the totals, and shuts it down. */
+    private void finish(@Nullable Cluster cluster) {
         if (cluster != null) {
             acknowledged += cluster.history().acknowledged();
             reads += cluster.history().reads();
@@ -174,15 +175,15 @@ public final class Faults {
         closeAll();
     }
 
-    private void control(Scenario scenario) throws InterruptedException {
+    private void runControl(Scenario scenario) throws InterruptedException {
         long start = System.nanoTime();
         List<String> violations = new ArrayList<>();
-        Map<String, Integer> seenHere = Map.of();
-        Plant plant = scenario.control();
+        Map<String, Integer> controlEvents = Map.of();
+        PlantedBug plant = scenario.control();
         try {
             Cluster cluster = start("control-" + scenario.name(), plant);
             try (Trial trial = new Trial(cluster, true)) {
-                seenHere = trial.seen();
+                controlEvents = trial.eventCounts();
                 scenario.round(trial, 0);
                 trial.verify();
             } catch (IOException | AssertionError failure) {
@@ -194,23 +195,25 @@ public final class Faults {
         }
         closeAll();
         List<String> expected = violations.stream()
-                .filter(violation -> violation.contains(scenario.controlSays()))
+                .filter(violation -> violation.contains(scenario.expectedControlFailure()))
                 .toList();
-        say(
+        print(
                 "%s control of %s (%s), %.0f s: %s",
                 expected.isEmpty() ? "FAILED" : "caught",
                 scenario.name(),
-                plant.bug(),
+                plant.description(),
                 (System.nanoTime() - start) / 1e9,
-                expected.isEmpty() ? "not seen, but " + seenHere + " and " + violations : expected.get(0));
+                expected.isEmpty()
+                        ? "not detected; observed " + controlEvents + " and " + violations
+                        : expected.get(0));
         if (expected.isEmpty()) {
-            failures.add(scenario.name() + ": its control found nothing: " + plant.bug());
+            failures.add(scenario.name() + ": the planted bug was not caught: " + plant.description());
         } else {
             caught++;
         }
     }
 
-    private Cluster start(String name, @Nullable Plant plant) throws IOException, InterruptedException {
+    private Cluster start(String name, @Nullable PlantedBug plant) throws IOException, InterruptedException {
         List<String> java = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -247,21 +250,23 @@ public final class Faults {
     }
 
     private void summarize(int scenarios) {
-        say("");
-        seen.forEach((what, count) -> say("%5d  %s", count, what));
+        print("");
+        eventCounts.forEach((what, count) -> print("%5d  %s", count, what));
         gapsMillis.forEach((name, gaps) -> {
             List<Double> sorted = gaps.stream().sorted().toList();
             int size = sorted.size();
-            say(
+            print(
                     "%s: from the fault to the next acknowledged write: median %.0f ms, worst %.0f ms of %d",
                     name, (sorted.get(size / 2) + sorted.get((size - 1) / 2)) / 2, sorted.get(size - 1), size);
         });
-        say("acknowledged writes checked: %d, lost: %d; reads judged: %d, wrong: %d", acknowledged, lost, reads, wrong);
-        say("controls caught: %d of %d", caught, scenarios);
-        failures.forEach(failure -> say("FAILED %s", failure));
+        print(
+                "acknowledged writes checked: %d, lost: %d; reads checked: %d, wrong: %d",
+                acknowledged, lost, reads, wrong);
+        print("controls caught: %d of %d", caught, scenarios);
+        failures.forEach(failure -> print("FAILED %s", failure));
     }
 
-    private static void say(String format, Object... values) {
+    private static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }
 }

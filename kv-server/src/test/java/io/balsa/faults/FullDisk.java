@@ -5,17 +5,20 @@ import io.balsa.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** The leader's, or a follower's, disk is full: writes are refused, reads and deletes served, and it clears by itself. */
+/**
+ * Fills the disk of the leader or a follower. Puts must be rejected, reads and deletes must work, and recovery must be
+ * automatic.
+ */
 final class FullDisk implements Scenario {
-    /** The log's file is 16 MiB ahead of its content, which must be used up first. */
+    /** Large, because the log file's 16 MiB of preallocated space must be used up first. */
     private static final int VALUE_BYTES = 32 << 10;
 
     private static final int ENTRIES_MAX = 3 * (16 << 20) / VALUE_BYTES;
 
-    /** Longer than changes stay in memory. */
+    /** Longer than the checkpoint interval. */
     private static final long CHECKPOINT_NANOS_MAX = 7_000_000_000L;
 
-    private static final String WAITS_FOR_ROOM = "Retrying until disk space is available";
+    private static final String WAITS_FOR_SPACE = "Retrying until disk space is available";
 
     @Override
     public String name() {
@@ -23,18 +26,18 @@ final class FullDisk implements Scenario {
     }
 
     @Override
-    public String story() {
-        return "the leader's disk, or a follower's, is full: writes are refused with space_quota, reads and deletes served; it clears by itself";
+    public String description() {
+        return "the leader's or a follower's disk is full: puts fail with space_quota, reads and deletes work, and recovery is automatic";
     }
 
     @Override
-    public Plant control() {
-        return Plant.SEES_NO_END;
+    public PlantedBug control() {
+        return PlantedBug.IGNORES_FULL_DISK;
     }
 
     @Override
-    public String controlSays() {
-        return "goes on: ";
+    public String expectedControlFailure() {
+        return "fault ignored: ";
     }
 
     @Override
@@ -47,23 +50,23 @@ final class FullDisk implements Scenario {
         String deleted = "deleted/" + number;
         Cluster.await("a key to delete", () -> cluster.kv().put(leader.http(), deleted, "x") == Outcome.APPLIED);
         trial.load(VALUE_BYTES);
-        SickServer sick = new SickServer(trial, victim);
-        int refusedBefore = cluster.kv().refusals("space_quota");
+        FaultyServer faulty = new FaultyServer(trial, victim);
+        int rejectedBefore = cluster.kv().refusals("space_quota");
         cluster.disk(victim).fill();
         boolean nothingLeft = number % 2 == 1 && !trial.isControl();
         if (nothingLeft) {
-            takeTheReserve(cluster.disk(victim));
+            consumeReserve(cluster.disk(victim));
         }
-        sick.awaitReaction(true, ENTRIES_MAX);
+        faulty.awaitReaction(true, ENTRIES_MAX);
         if (nothingLeft) {
-            boolean waited =
-                    Cluster.comesTrue(CHECKPOINT_NANOS_MAX, () -> sick.printed().contains(WAITS_FOR_ROOM));
-            trial.saw("disk faults: a checkpoint " + (waited ? "waited for room" : "found room among freed pages"));
+            boolean waited = Cluster.becomesTrue(
+                    CHECKPOINT_NANOS_MAX, () -> faulty.newOutput().contains(WAITS_FOR_SPACE));
+            trial.count("disk faults: a checkpoint " + (waited ? "waited for disk space" : "reused freed pages"));
         }
         if (!trial.isControl()) {
             Cluster.await(
-                    victim + " is full, and writes are refused",
-                    () -> !victim.isAlive() || cluster.kv().refusals("space_quota") > refusedBefore);
+                    victim + " is full, and writes are rejected",
+                    () -> !victim.isAlive() || cluster.kv().refusals("space_quota") > rejectedBefore);
             Cluster.await(
                     "a delete on a full disk",
                     () -> !victim.isAlive() || cluster.kv().delete(leader.http(), deleted) == Outcome.APPLIED);
@@ -76,7 +79,7 @@ final class FullDisk implements Scenario {
                                             .status()
                                     == 404);
             if (!victim.isAlive()) {
-                trial.history().violation("a full disk ended " + victim + " with exit code " + victim.awaitExit());
+                trial.history().violation("a full disk stopped " + victim + " with exit code " + victim.awaitExit());
             }
         }
         trial.load(Trial.SMALL_VALUE_BYTES);
@@ -87,9 +90,9 @@ final class FullDisk implements Scenario {
         trial.load().awaitAcknowledged(50);
     }
 
-    /** What the server gives up for its deletes, somebody else takes; and what the file system frees only now. */
-    private static void takeTheReserve(LoopDisk disk) throws InterruptedException, IOException {
-        Cluster.await("the reserve is given up", () -> {
+    /** Fills the reserve that the server releases for deletes, and any space that the file system frees late. */
+    private static void consumeReserve(LoopDisk disk) throws InterruptedException, IOException {
+        Cluster.await("the reserve is released", () -> {
             disk.fill();
             return Files.notExists(disk.data().resolve("reserve"));
         });

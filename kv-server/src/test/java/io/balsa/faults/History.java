@@ -13,15 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was written, and what may be read therefore. Each key has one writer, whose n-th write makes the value that
- * belongs to n; a server counts the writes of a key too, as its version. So whoever reads a key must find version and
- * value of one and the same n, which is at least what was acknowledged, or already seen, when the read began, and at
- * most what was attempted when it ended. A write of unknown outcome is its key's last. Thread-safe.
+ * Records writes and checks reads against them. Thread-safe.
+ *
+ * <p>Each key has one writer, and the value of its n-th write is derived from n, so a read's value must match its
+ * version. That version must be at least the highest one acknowledged or read before the read began, and at most the
+ * last one attempted. A key is retired after a write with an unknown outcome.
  */
 final class History {
     static final String PREFIX = "faults/";
 
-    private static final int KEPT_OF_A_KIND_MAX = 12;
+    private static final int MESSAGES_PER_KIND_MAX = 12;
 
     private final Map<String, Register> registers = new ConcurrentHashMap<>();
     private final List<Register> recent = new ArrayList<>();
@@ -31,8 +32,8 @@ final class History {
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong wrong = new AtomicLong();
 
-    /** A new key, with values of about {@code valueBytes}. */
-    Register begin(int valueBytes) {
+    /** Allocates a new key for values of about {@code valueBytes}. */
+    Register newRegister(int valueBytes) {
         Register register = new Register(PREFIX + next.getAndIncrement(), valueBytes);
         registers.put(register.key, register);
         synchronized (recent) {
@@ -41,9 +42,9 @@ final class History {
         return register;
     }
 
-    /** One of the last {@code among} keys, or null while there is none. */
+    /** Returns one of the last {@code among} keys, or null if there is none yet. */
     @Nullable
-    Register anyOfTheLast(int among) {
+    Register randomRecentRegister(int among) {
         synchronized (recent) {
             if (recent.isEmpty()) {
                 return null;
@@ -53,45 +54,48 @@ final class History {
         }
     }
 
-    /** Acknowledged writes. */
+    /** Returns the number of acknowledged writes. */
     long acknowledged() {
         return acknowledged.get();
     }
 
-    /** Reads that were judged, each key of a server's whole content among them. */
+    /** Returns the number of checked reads. Each key of a full scan counts as one. */
     long reads() {
         return reads.get();
     }
 
-    /** Reads that no correct store answers so. */
+    /** Returns the number of incorrect reads. */
     long wrong() {
         return wrong.get();
     }
 
-    /** Acknowledged writes that some server's whole content did not have. */
+    /** Returns the number of acknowledged writes that a full scan of some server did not find. */
     long lost() {
         return registers.values().stream()
                 .mapToLong(register -> register.lostWrites)
                 .sum();
     }
 
-    /** Something else than a read that must not be. */
+    /** Records a violation that a scenario has detected. */
     void violation(String text) {
         synchronized (violations) {
             violations.add(text);
         }
     }
 
-    /** The first dozen of a kind are kept. */
-    private void violationOfMany(String kind, String text) {
+    /** Records a violation, unless the limit for its kind has been reached. */
+    private void cappedViolation(String kind, String text) {
         synchronized (violations) {
-            if (violations.stream().filter(kept -> kept.startsWith(kind)).count() < KEPT_OF_A_KIND_MAX) {
+            if (violations.stream().filter(kept -> kept.startsWith(kind)).count() < MESSAGES_PER_KIND_MAX) {
                 violations.add(kind + text);
             }
         }
     }
 
-    /** What was found so far; the first of the wrong reads and lost writes, and how many there are say their counters. */
+    /**
+     * Returns the violations so far. Only the first few wrong reads and lost writes are listed; the counters include
+     * all.
+     */
     List<String> violations() {
         synchronized (violations) {
             return List.copyOf(violations);
@@ -100,14 +104,14 @@ final class History {
 
     private void wrong(String text) {
         wrong.incrementAndGet();
-        violationOfMany("wrong read: ", text);
+        cappedViolation("wrong read: ", text);
     }
 
-    /** Holds a server's whole content, read when nothing was written any more, to the record. */
-    void judge(String server, Map<String, Item> content) {
+    /** Checks a full scan of a server, taken after all writes have stopped. */
+    void check(String server, Map<String, Item> content) {
         for (Register register : registers.values()) {
             Item item = content.get(register.key);
-            register.judge(server, item == null ? 0 : item.version(), item == null ? "" : item.value());
+            register.check(server, item == null ? 0 : item.version(), item == null ? "" : item.value());
         }
         for (String key : content.keySet()) {
             if (!registers.containsKey(key)) {
@@ -135,19 +139,19 @@ final class History {
             return key;
         }
 
-        /** The value of the n-th write. */
+        /** Returns the value of the n-th write. */
         String value(int n) {
             String head = key + "#" + n + "#";
             return head + "x".repeat(Math.max(0, valueBytes - head.length() + n % 64));
         }
 
-        /** Whether it may be written again. */
+        /** Returns false once a write has had an unknown outcome. */
         synchronized boolean isOpen() {
             return !closed;
         }
 
-        /** Begins the next write; returns its value. */
-        synchronized String write() {
+        /** Starts the next write, and returns its value. */
+        synchronized String beginWrite() {
             if (closed || attemptedWrites != acknowledgedWrites) {
                 throw new IllegalStateException(key + " is being written, or closed");
             }
@@ -155,8 +159,7 @@ final class History {
             return value(attemptedWrites);
         }
 
-        /** Ends the write under way. */
-        synchronized void wrote(Outcome outcome) {
+        synchronized void endWrite(Outcome outcome) {
             switch (outcome) {
                 case APPLIED -> {
                     acknowledgedWrites = attemptedWrites;
@@ -164,7 +167,7 @@ final class History {
                 }
                 case NOT_APPLIED -> {
                     if (seenWrites == attemptedWrites) {
-                        wrong(key + " was seen with write " + seenWrites + ", which was refused");
+                        wrong(key + " was seen with write " + seenWrites + ", which was rejected");
                     }
                     attemptedWrites = acknowledgedWrites;
                 }
@@ -172,39 +175,38 @@ final class History {
             }
         }
 
-        /** What a read that begins now must find at least. */
-        synchronized int floor() {
+        /** Returns the lowest version that a read starting now may return. */
+        synchronized int minVersion() {
             return Math.max(acknowledgedWrites, seenWrites);
         }
 
-        private synchronized void judge(String server, long version, String value) {
-            long missing = floor() - version;
+        private synchronized void check(String server, long version, String value) {
+            long missing = minVersion() - version;
             if (missing > 0) {
                 lostWrites = Math.max(lostWrites, missing);
-                violationOfMany("lost: ", missing + " acknowledged writes of " + key + " on " + server);
+                cappedViolation("lost: ", missing + " acknowledged writes of " + key + " on " + server);
             } else {
-                read(server, floor(), version, value);
+                checkRead(server, minVersion(), version, value);
             }
         }
 
         /**
-         * Judges what a read that ends now has found.
+         * Checks the result of a read that has just completed.
          *
-         * @param floor from {@link #floor}, when it began
-         * @param version 0 when the key was not there
-         * @return whether it may be so
+         * @param minVersion the value of {@link #minVersion} when the read began
+         * @param version the version read, or 0 if the key was absent
+         * @return whether the result is valid
          */
         @CanIgnoreReturnValue
-        synchronized boolean read(String server, int floor, long version, String value) {
+        synchronized boolean checkRead(String server, int minVersion, long version, String value) {
             reads.incrementAndGet();
             String what = key + " on " + server + ": version " + version;
-            if (version < floor) {
-                wrong(what + " is stale, the read began after version " + floor);
+            if (version < minVersion) {
+                wrong(what + " is stale, the read began after version " + minVersion);
             } else if (version > attemptedWrites) {
-                wrong(what + " of " + attemptedWrites + " writes: one was applied twice, or though it was refused");
+                wrong(what + " of " + attemptedWrites + " writes: one was applied twice, or despite being rejected");
             } else if (version > 0 && !value.equals(value((int) version))) {
-                wrong(what + " has another value than was written: "
-                        + value.substring(0, Math.min(60, value.length())));
+                wrong(what + " has an unexpected value: " + value.substring(0, Math.min(60, value.length())));
             } else {
                 seenWrites = Math.max(seenWrites, (int) version);
                 return true;

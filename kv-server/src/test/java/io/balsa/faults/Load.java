@@ -14,20 +14,22 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that write, each its own keys, and threads that read what is being written, at any server. */
+/**
+ * Writer threads with separate keys, and reader threads that check recent keys. Each request goes to a random server.
+ */
 final class Load implements AutoCloseable {
     private static final int WRITERS = 4;
     private static final int READERS = 2;
 
-    /** Few enough that many keys are written, and enough that a key has a history. */
-    private static final int WRITES_A_KEY_MAX = 40;
+    /** Balances the number of keys against the number of versions per key. */
+    private static final int WRITES_PER_KEY_MAX = 40;
 
     /** With large values, each writer alternates among this many keys, so that the servers defer their checkpoints. */
     private static final int LARGE_KEYS = 16;
 
     private static final int READ_AMONG_KEYS = 200;
 
-    /** Not to fill the disks while nothing is learnt from it, and no spin at a server that refuses. */
+    /** Keeps the load from filling the disks, and from spinning on a server that rejects requests. */
     private static final long PAUSE_NANOS = 2_000_000;
 
     private final KvHttp kv;
@@ -48,15 +50,15 @@ final class Load implements AutoCloseable {
     static Load start(KvHttp kv, History history, List<ServerProcess> servers, int valueBytes) {
         Load load = new Load(kv, history, servers, valueBytes);
         for (int i = 0; i < WRITERS; i++) {
-            load.begin("writer-" + i, load::write);
+            load.startThread("writer-" + i, load::write);
         }
         for (int i = 0; i < READERS; i++) {
-            load.begin("reader-" + i, load::read);
+            load.startThread("reader-" + i, load::read);
         }
         return load;
     }
 
-    private void begin(String name, Runnable work) {
+    private void startThread(String name, Runnable work) {
         Thread thread = new Thread(() -> run(work), name);
         thread.setDaemon(true);
         threads.add(thread);
@@ -82,20 +84,20 @@ final class Load implements AutoCloseable {
         while (!stopped) {
             int key = ThreadLocalRandom.current().nextInt(keys);
             if (writesLeft[key] == 0 || !registers[key].isOpen()) {
-                registers[key] = history.begin(valueBytes);
-                writesLeft[key] = WRITES_A_KEY_MAX;
+                registers[key] = history.newRegister(valueBytes);
+                writesLeft[key] = WRITES_PER_KEY_MAX;
             }
             writesLeft[key]--;
             Register register = registers[key];
-            Outcome outcome = kv.put(anyServer().http(), register.key(), register.write());
-            register.wrote(outcome);
+            Outcome outcome = kv.put(anyServer().http(), register.key(), register.beginWrite());
+            register.endWrite(outcome);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
     private void read() {
         while (!stopped) {
-            Register register = history.anyOfTheLast(READ_AMONG_KEYS);
+            Register register = history.randomRecentRegister(READ_AMONG_KEYS);
             if (register != null) {
                 read(kv, register, anyServer());
             }
@@ -105,40 +107,40 @@ final class Load implements AutoCloseable {
 
     private static void read(KvHttp kv, Register register, ServerProcess server) {
         try {
-            readLater(kv, register, server).get();
-        } catch (ExecutionException noAnswer) {
-            // Which proves nothing.
+            readAsync(kv, register, server).get();
+        } catch (ExecutionException noResponse) {
+            // A failed read has no result to check.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** What came of a read. */
     enum Read {
-        RIGHT,
+        CORRECT,
         WRONG,
-        REFUSED
+        REJECTED
     }
 
-    /** A linearizable read that is judged when it is answered; fails when it is not. */
-    static CompletableFuture<Read> readLater(KvHttp kv, Register register, ServerProcess server) {
-        int floor = register.floor();
-        return kv.get(server.http(), register.key(), "linearizable").thenApply(answer -> {
-            if (answer.status() != 200 && !isAbsent(answer)) {
-                return Read.REFUSED;
+    /** Sends a linearizable read and checks its result. The future fails if there is no response. */
+    static CompletableFuture<Read> readAsync(KvHttp kv, Register register, ServerProcess server) {
+        int minVersion = register.minVersion();
+        return kv.get(server.http(), register.key(), "linearizable").thenApply(response -> {
+            if (response.status() != 200 && !isAbsent(response)) {
+                return Read.REJECTED;
             }
-            boolean absent = answer.status() != 200;
-            long version = absent ? 0 : Long.parseLong(answer.fields().getOrDefault("version", "-1"));
-            String value = absent ? "" : answer.fields().getOrDefault("value", "");
-            return register.read(server.id(), floor, version, value) ? Read.RIGHT : Read.WRONG;
+            boolean absent = response.status() != 200;
+            long version = absent ? 0 : Long.parseLong(response.fields().getOrDefault("version", "-1"));
+            String value = absent ? "" : response.fields().getOrDefault("value", "");
+            return register.checkRead(server.id(), minVersion, version, value) ? Read.CORRECT : Read.WRONG;
         });
     }
 
-    private static boolean isAbsent(Answer answer) {
-        return answer.status() == 404 && "key_not_found".equals(answer.fields().get("code"));
+    private static boolean isAbsent(Answer response) {
+        return response.status() == 404
+                && "key_not_found".equals(response.fields().get("code"));
     }
 
-    /** Waits until that many more writes were acknowledged. */
+    /** Waits until {@code more} additional writes are acknowledged. */
     void awaitAcknowledged(int more) throws InterruptedException {
         long target = history.acknowledged() + more;
         Cluster.await(more + " more acknowledged writes", () -> {
@@ -154,7 +156,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Stops, and waits for the answers that are still due. */
+    /** Stops the load, and waits for the requests in flight. */
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {

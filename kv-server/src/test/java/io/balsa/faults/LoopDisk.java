@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A disk that can be broken: an ext4 file system in an image file, on a loop device that was attached for it. Everything
- * here is done to this one mount; {@link #close} undoes all of it.
+ * An ext4 file system on a dedicated loop device, for injecting disk faults. The faults affect only this mount, and
+ * {@link #close} unmounts and detaches it.
  */
 public final class LoopDisk implements AutoCloseable {
     private static final long IMAGE_BYTES = 1L << 30;
     private static final long UNMOUNT_NANOS_MAX = 5_000_000_000L;
 
-    /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: nothing that is not on the disk yet will ever get there. */
-    private static final String CUT =
+    /** Calls EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH, which discards all unflushed data. */
+    private static final String SHUTDOWN_SCRIPT =
             "my $flags = pack('i', 2); for (@ARGV) { open(my $d, '<', $_) or die \"$_: $!\\n\";"
                     + " ioctl($d, 0x8004587d, $flags) or die \"$_: $!\\n\" }";
 
@@ -32,7 +32,7 @@ public final class LoopDisk implements AutoCloseable {
         this.filler = mountPoint.resolve("filler");
     }
 
-    /** Made, attached and mounted below {@code directory}. */
+    /** Creates, attaches and mounts a disk image under {@code directory}. */
     public static LoopDisk create(Path directory, String name) throws IOException, InterruptedException {
         Path image = directory.resolve(name + ".img");
         Path mountPoint = Files.createDirectories(directory.resolve(name));
@@ -51,7 +51,7 @@ public final class LoopDisk implements AutoCloseable {
         return disk;
     }
 
-    /** Where a server may keep its data. */
+    /** Returns the path for a server's data directory. */
     public Path data() {
         return mountPoint.resolve("data");
     }
@@ -62,23 +62,26 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     private void unmount() throws IOException, InterruptedException {
-        // A killed process gives its files back in a moment.
-        if (mounted && !Cluster.comesTrue(UNMOUNT_NANOS_MAX, () -> Shell.succeeds("umount", mountPoint.toString()))) {
+        // A killed process may keep its files open for a moment.
+        if (mounted && !Cluster.becomesTrue(UNMOUNT_NANOS_MAX, () -> Shell.succeeds("umount", mountPoint.toString()))) {
             Shell.run("umount", "-l", mountPoint.toString());
         }
         mounted = false;
     }
 
-    /** Throws when the mount is not the own one any more: nothing else may be touched. */
+    /** Throws unless this disk is still mounted, so that a fault never hits another file system. */
     private void checkMounted() throws IOException {
         if (!Files.readString(Path.of("/proc/self/mounts")).contains(device + " " + mountPoint + " ext4 ")) {
             throw new IOException(device + " is not mounted at " + mountPoint);
         }
     }
 
-    /** The power of all of them fails: every write that was not flushed is gone. Their processes must be killed next. */
+    /**
+     * Simulates a power failure, which loses all unflushed writes. The caller must then kill the processes that use
+     * these disks.
+     */
     public static void cutPower(List<LoopDisk> disks) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("perl", "-e", CUT));
+        List<String> command = new ArrayList<>(List.of("perl", "-e", SHUTDOWN_SCRIPT));
         for (LoopDisk disk : disks) {
             disk.checkMounted();
             command.add(disk.mountPoint.toString());
@@ -86,13 +89,13 @@ public final class LoopDisk implements AutoCloseable {
         Shell.run(command.toArray(String[]::new));
     }
 
-    /** The power is back; no process may have a file open. */
+    /** Remounts the disk after {@link #cutPower}. No process may have a file open on it. */
     public void restorePower() throws IOException, InterruptedException {
         unmount();
         mount();
     }
 
-    /** Every write waits until {@link #thaw}. */
+    /** Blocks all writes until {@link #thaw}. */
     void freeze() throws IOException, InterruptedException {
         checkMounted();
         frozen = true;
@@ -106,33 +109,33 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
-    /** Nothing is left, whatever was free. */
+    /** Allocates all free space. */
     void fill() throws IOException, InterruptedException {
         checkMounted();
         long free = Files.getFileStore(mountPoint).getUsableSpace();
-        // One that is too large takes nothing at all, so ever smaller pieces.
+        // An allocation that is too large fails completely, so keep halving the size.
         for (long piece = free; piece >= 4096; piece /= 2) {
             long length = Files.exists(filler) ? Files.size(filler) : 0;
             Shell.succeeds("fallocate", "-o", "" + length, "-l", "" + piece, filler.toString());
         }
     }
 
-    /** There is room again. */
+    /** Frees the space that {@link #fill} allocated. */
     void drain() throws IOException {
         Files.deleteIfExists(filler);
     }
 
-    /** The kernel finds an error in the file system and makes it read-only. */
+    /** Triggers a file system error, after which the kernel remounts the disk read-only. */
     void becomeReadOnly() throws IOException, InterruptedException {
         checkMounted();
         Path trigger = Path.of("/sys/fs/ext4", Path.of(device).getFileName().toString(), "trigger_fs_error");
         Files.writeString(trigger, "1");
     }
 
-    /** After {@link #becomeReadOnly}; no process may have a file open. */
+    /** Repairs and remounts the disk after {@link #becomeReadOnly}. No process may have a file open on it. */
     void repair() throws IOException, InterruptedException {
         unmount();
-        // Exit code 1: errors were corrected, as they should.
+        // Exit code 1 means that errors were corrected, which is expected.
         Shell.run("sh", "-c", "e2fsck -p \"$0\"; test $? -le 1", device);
         mount();
     }

@@ -3,7 +3,7 @@ package io.balsa.faults;
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
 
-/** The power of all servers fails at once. */
+/** Cuts the power of all servers simultaneously. */
 final class PowerCutOfAll implements Scenario {
     private static final int LARGE_VALUE_BYTES = 64 << 10;
 
@@ -16,17 +16,17 @@ final class PowerCutOfAll implements Scenario {
     }
 
     @Override
-    public String story() {
+    public String description() {
         return "the power of all servers fails at once";
     }
 
     @Override
-    public Plant control() {
-        return Plant.NO_FLUSH;
+    public PlantedBug control() {
+        return PlantedBug.NO_FLUSH;
     }
 
     @Override
-    public String controlSays() {
+    public String expectedControlFailure() {
         return "lost: ";
     }
 
@@ -49,6 +49,6 @@ final class PowerCutOfAll implements Scenario {
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);
-        trial.saw("power cuts of all survived");
+        trial.count("power cuts of all survived");
     }
 }

@@ -4,7 +4,7 @@ import io.balsa.process.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 
-/** The power of one server fails: of the leader, and of one of the two that alone have the last writes. */
+/** Cuts the power of one server: either the leader, or one of the only two servers that have the latest writes. */
 final class PowerCutOfOne implements Scenario {
     @Override
     public String name() {
@@ -12,17 +12,17 @@ final class PowerCutOfOne implements Scenario {
     }
 
     @Override
-    public String story() {
-        return "the power of one server fails: of the leader; of one of a bare majority, whose other one dies with it";
+    public String description() {
+        return "one server loses power: the leader, or one of a bare majority while the other is killed";
     }
 
     @Override
-    public Plant control() {
-        return Plant.NO_FLUSH;
+    public PlantedBug control() {
+        return PlantedBug.NO_FLUSH;
     }
 
     @Override
-    public String controlSays() {
+    public String expectedControlFailure() {
         return "lost: ";
     }
 
@@ -40,35 +40,38 @@ final class PowerCutOfOne implements Scenario {
     private static void cutTheLeader(Trial trial) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         ServerProcess leader = cluster.awaitLeader();
-        trial.strikeAndMeasure(cluster.othersThan(leader), () -> {
+        trial.injectAndMeasure(cluster.othersThan(leader), () -> {
             LoopDisk.cutPower(List.of(cluster.disk(leader)));
             leader.killSoon();
         });
         leader.awaitExit();
         cluster.disk(leader).restorePower();
         cluster.startAll();
-        trial.saw("power cuts of one survived");
+        trial.count("power cuts of one survived");
     }
 
-    /** What it acknowledged is then nowhere but on its disk: the third was down all the time, the second stays away. */
+    /**
+     * Makes the victim's disk the only available copy of the latest writes: one server missed them, and the other stays
+     * down.
+     */
     private static void cutOneOfABareMajority(Trial trial, boolean cutLeader) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         ServerProcess leader = cluster.awaitLeader();
         List<ServerProcess> followers = cluster.othersThan(leader);
-        ServerProcess late = followers.get(0);
-        late.kill();
+        ServerProcess lagging = followers.get(0);
+        lagging.kill();
         trial.load().awaitAcknowledged(50);
         ServerProcess victim = cutLeader ? leader : followers.get(1);
-        ServerProcess away = cutLeader ? followers.get(1) : leader;
+        ServerProcess killed = cutLeader ? followers.get(1) : leader;
         LoopDisk.cutPower(List.of(cluster.disk(victim)));
         victim.killSoon();
-        away.killSoon();
+        killed.killSoon();
         victim.awaitExit();
-        away.awaitExit();
+        killed.awaitExit();
         cluster.disk(victim).restorePower();
-        cluster.start(List.of(victim, late));
+        cluster.start(List.of(victim, lagging));
         trial.load().awaitAcknowledged(20);
         cluster.startAll();
-        trial.saw("power cuts of one survived");
+        trial.count("power cuts of one survived");
     }
 }

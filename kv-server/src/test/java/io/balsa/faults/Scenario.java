@@ -3,40 +3,40 @@ package io.balsa.faults;
 import java.io.IOException;
 import java.util.List;
 
-/** One kind of fault. */
+/** Injects one kind of fault into a real cluster, and checks the cluster's reaction. */
 interface Scenario {
-    /** For {@code --only}. */
+    /** Returns the name that {@code --only} selects. */
     String name();
 
-    /** What is broken, in one line. */
-    String story();
+    /** Returns the one-line description that {@code --list} prints. */
+    String description();
 
-    /** The system's tools that it needs besides those of every scenario. */
-    default List<String> tools() {
+    /** Returns the programs that this scenario needs in addition to the common ones. */
+    default List<String> requiredTools() {
         return List.of();
     }
 
-    /** The planted bug under which the scenario must fail. */
-    Plant control();
+    /** Returns the planted bug with which the scenario must fail. */
+    PlantedBug control();
 
-    /** What the failure under that bug must say. */
-    String controlSays();
+    /** Returns text that the failure caused by {@link #control} must contain. */
+    String expectedControlFailure();
 
     /**
-     * Breaks something under the trial's load, repairs it, and leaves all servers ready. Reports what must not be to the
-     * trial's history, or throws an AssertionError.
+     * Injects the fault under load, repairs it, and leaves all servers ready. Violations are recorded in the trial's
+     * history or thrown as {@link AssertionError}.
      *
-     * @param number from 0
+     * @param number the round number, starting at 0
      */
     void round(Trial trial, int number) throws IOException, InterruptedException;
 
-    /** All of them, in the order in which they run on one cluster. */
+    /** Returns all scenarios in execution order. */
     static List<Scenario> all() {
         return List.of(
                 new PowerCutOfOne(),
                 new PowerCutOfAll(),
-                new SilentLeader(SilentLeader.Cause.PAUSED),
-                new SilentLeader(SilentLeader.Cause.FROZEN),
+                new UnresponsiveLeader(UnresponsiveLeader.Cause.PAUSED),
+                new UnresponsiveLeader(UnresponsiveLeader.Cause.FROZEN),
                 new FailingDisk(FailingDisk.Cause.IO_ERROR),
                 new FailingDisk(FailingDisk.Cause.READ_ONLY),
                 new DamagedPages(),

@@ -7,24 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs the system's own tools. */
+/** Runs external commands. */
 final class Shell {
     private Shell() {}
 
-    /** Its output, without the last line's end. Throws with what it said when it exits with anything but 0. */
+    /** Returns the command's trimmed output. On a non-zero exit code, throws an exception that includes the output. */
     static String run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         int exit = process.waitFor();
         if (exit != 0) {
             throw new IOException(
-                    String.join(" ", command) + ": exit code " + exit + (said.isEmpty() ? "" : ": " + said));
+                    String.join(" ", command) + ": exit code " + exit + (output.isEmpty() ? "" : ": " + output));
         }
-        return said;
+        return output;
     }
 
-    /** Whether it exits with 0. */
     static boolean succeeds(String... command) throws InterruptedException {
         try {
             run(command);
@@ -34,8 +33,7 @@ final class Shell {
         }
     }
 
-    /** Whether there is such a command. */
-    static boolean has(String command) {
+    static boolean isInstalled(String command) {
         String path = System.getenv().getOrDefault("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
         return Stream.concat(Stream.of(path.split(":", -1)), List.of("/usr/sbin", "/sbin").stream())
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, command)));

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One scenario at work on a cluster: what its rounds share, and what they have seen. */
+/** One run of a scenario: the cluster, load and measurements that its rounds share. */
 final class Trial implements AutoCloseable {
     private static final long GAP_NANOS_MAX = 30_000_000_000L;
     private static final long PROBE_NANOS = 20_000_000;
@@ -20,7 +20,7 @@ final class Trial implements AutoCloseable {
     private final Cluster cluster;
     private final boolean control;
     private final List<Double> gapsMillis = new ArrayList<>();
-    private final Map<String, Integer> seen = new TreeMap<>();
+    private final Map<String, Integer> eventCounts = new TreeMap<>();
     private Load load;
 
     /** @param control whether the servers have a planted bug */
@@ -30,7 +30,6 @@ final class Trial implements AutoCloseable {
         this.load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), SMALL_VALUE_BYTES);
     }
 
-    /** As most values are. */
     static final int SMALL_VALUE_BYTES = 100;
 
     Cluster cluster() {
@@ -49,84 +48,82 @@ final class Trial implements AutoCloseable {
         return control;
     }
 
-    /** From now on the load writes values of about that size. */
+    /** Restarts the load with values of about this size. */
     void load(int valueBytes) throws InterruptedException {
         load.stop();
         load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), valueBytes);
     }
 
-    /** Counts what was seen. */
-    void saw(String what) {
-        seen.merge(what, 1, Integer::sum);
+    /** Counts an event for the final report. */
+    void count(String event) {
+        eventCounts.merge(event, 1, Integer::sum);
     }
 
-    /** How often what was seen. */
-    Map<String, Integer> seen() {
-        return seen;
+    Map<String, Integer> eventCounts() {
+        return eventCounts;
     }
 
     List<Double> gapsMillis() {
         return gapsMillis;
     }
 
-    /** A key of one write, which was acknowledged. */
+    /** Writes new keys until one write is acknowledged, and returns that key. */
     @CanIgnoreReturnValue
-    Register written(List<ServerProcess> servers) throws InterruptedException {
-        return written(servers, SMALL_VALUE_BYTES);
+    Register writeNewKey(List<ServerProcess> servers) throws InterruptedException {
+        return writeNewKey(servers, SMALL_VALUE_BYTES);
     }
 
-    Register written(List<ServerProcess> servers, int valueBytes) throws InterruptedException {
+    Register writeNewKey(List<ServerProcess> servers, int valueBytes) throws InterruptedException {
         List<Register> found = new ArrayList<>();
         Cluster.await("a write is acknowledged", () -> {
-            Register register = history().begin(valueBytes);
+            Register register = history().newRegister(valueBytes);
             ServerProcess server = servers.get(ThreadLocalRandom.current().nextInt(servers.size()));
-            register.wrote(cluster.kv().put(server.http(), register.key(), register.write()));
+            register.endWrite(cluster.kv().put(server.http(), register.key(), register.beginWrite()));
             found.add(register);
-            return register.floor() == 1;
+            return register.minVersion() == 1;
         });
         return found.get(found.size() - 1);
     }
 
-    /** What breaks something. */
     interface Fault {
-        void strike() throws IOException, InterruptedException;
+        void inject() throws IOException, InterruptedException;
     }
 
     /**
-     * Breaks something, and measures how long it takes until {@code survivors} acknowledge a write that began after it. A
-     * write is begun every 20 ms and none is waited for, so what hangs at the broken server holds nothing up.
+     * Injects a fault, and measures the time until one of the {@code survivors} acknowledges a new write. Probes are
+     * sent asynchronously every 20 ms, so one that hangs at the faulty server does not distort the result.
      */
-    void strikeAndMeasure(List<ServerProcess> survivors, Fault fault) throws IOException, InterruptedException {
+    void injectAndMeasure(List<ServerProcess> survivors, Fault fault) throws IOException, InterruptedException {
         AtomicLong acknowledgedAt = new AtomicLong();
         long start = System.nanoTime();
-        fault.strike();
+        fault.inject();
         for (int i = 0; acknowledgedAt.get() == 0; i++) {
             if (System.nanoTime() - start > GAP_NANOS_MAX) {
                 throw new AssertionError("no write was acknowledged for 30 s after the fault");
             }
-            Register register = history().begin(SMALL_VALUE_BYTES);
-            String value = register.write();
+            Register register = history().newRegister(SMALL_VALUE_BYTES);
+            String value = register.beginWrite();
             var unused = cluster.kv()
                     .putLater(survivors.get(i % survivors.size()).http(), register.key(), value)
                     .thenAccept(outcome -> {
-                        register.wrote(outcome);
+                        register.endWrite(outcome);
                         if (outcome == Outcome.APPLIED) {
                             acknowledgedAt.compareAndSet(0, System.nanoTime());
                         }
                     });
-            Cluster.comesTrue(PROBE_NANOS, () -> acknowledgedAt.get() != 0);
+            Cluster.becomesTrue(PROBE_NANOS, () -> acknowledgedAt.get() != 0);
         }
         gapsMillis.add((acknowledgedAt.get() - start) / 1e6);
     }
 
-    /** Stops the load and holds every server to the history. */
+    /** Stops the load, and checks every server against the history. */
     void verify() throws IOException, InterruptedException {
         load.stop();
         cluster.verify(cluster.servers());
     }
 
-    /** Begins a new load, after {@link #verify}. */
-    void goOn() {
+    /** Restarts the load after it was stopped for verification. */
+    void restartLoad() {
         load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), SMALL_VALUE_BYTES);
     }
 

@@ -1,8 +1,7 @@
 /**
- * Disks and processes that fail for real: {@link Faults}, the command {@code kv-server/faults}, breaks three server
- * processes, each on a loop-mounted file system of its own, one {@link Scenario} after the other, while a {@link Load}
- * writes and reads; a {@link History} knows what was acknowledged and judges whatever is read. A {@link Plant} is the
- * server with a planted bug, under which the same scenario must fail.
+ * Fault injection on real disks and processes. {@link Faults}, the {@code kv-server/faults} command, runs each
+ * {@link Scenario} on three servers with separate loop-mounted file systems. {@link Load} writes and reads meanwhile,
+ * and {@link History} checks the results. As a control, each scenario must fail with a {@link PlantedBug}.
  */
 @NullMarked
 package io.balsa.faults;

@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a leader's node without a network. Without a node it is lost after the first frame. */
+/** An in-memory link to a leader's node. If the node is null, the link closes after the first frame. */
 public final class TestLink implements PeerLink {
     State state = State.BATCHES;
     int requestFrames;
     int resultFrames;
-    /** Each blocks until the leader has replied. */
+    /** Unbatched requests for the test to run. Each blocks until the leader has responded. */
     final List<Runnable> questions = new ArrayList<>();
 
     private final @Nullable Node leader;

@@ -1,6 +1,6 @@
 package io.balsa.http;
 
-/** For tests elsewhere that look for connections in the heap. */
+/** Exposes the name of the package-private {@link Connection} class to tests that search the heap for leaks. */
 public final class ConnectionClass {
     public static final String NAME = Connection.class.getName();
 

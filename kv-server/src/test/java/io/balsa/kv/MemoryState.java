@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link State} in memory whose disk is a copy of itself: {@link #checkpoint} makes the present durable, {@link #crash}
- * gives back what was. Owned by one thread.
+ * An in-memory {@link State} that simulates durability: {@link #checkpoint} saves a copy, and {@link #crash} returns
+ * it. Not thread-safe.
  */
 public final class MemoryState implements State {
     private final NavigableMap<byte[], byte[]> map;
@@ -16,7 +16,6 @@ public final class MemoryState implements State {
     private NavigableMap<byte[], byte[]> durableMap;
     private long durableIndex;
 
-    /** Empty, and durably so. */
     public MemoryState() {
         this(newMap(), 0, newMap(), 0);
     }
@@ -36,18 +35,18 @@ public final class MemoryState implements State {
         return new TreeMap<>(Arrays::compareUnsigned);
     }
 
-    /** The same content, durable content and indexes, apart from this one from now on. */
+    /** Returns an independent copy, including the last checkpoint. */
     public MemoryState copy() {
         // The durable map is never changed, only replaced, so it may be shared.
         return new MemoryState(new TreeMap<>(map), lastApplied, durableMap, durableIndex);
     }
 
-    /** A state that holds these records, durably, and has applied entries up to {@code index}. */
+    /** Returns a checkpointed state with these records and this applied index. */
     public static MemoryState holding(NavigableMap<byte[], byte[]> records, long index) {
         return new MemoryState(new TreeMap<>(records), index, new TreeMap<>(records), index);
     }
 
-    /** Makes what was applied so far durable. Not amid an entry, or AssertionError: it would be torn in two. */
+    /** Makes the applied state durable. Throws {@link AssertionError} if an entry is partly applied. */
     public void checkpoint() {
         if (changedSinceApplied) {
             throw new AssertionError("a checkpoint between a change and applied()");
@@ -56,15 +55,12 @@ public final class MemoryState implements State {
         durableIndex = lastApplied;
     }
 
-    /** The state as a restart finds it: at the last checkpoint. This one goes on to be what it is. */
+    /** Returns the state that a restart would load from the last checkpoint, without changing this one. */
     public MemoryState crash() {
         return new MemoryState(new TreeMap<>(durableMap), durableIndex, durableMap, durableIndex);
     }
 
-    /**
-     * What a restart would find if the index were kept apart from the records: the last checkpoint's records, and an index that
-     * they have not reached.
-     */
+    /** Returns a corrupt state that combines the last checkpoint's records with the current applied index. */
     public MemoryState crashWithIndexApart() {
         return new MemoryState(new TreeMap<>(durableMap), lastApplied, durableMap, lastApplied);
     }
@@ -74,7 +70,7 @@ public final class MemoryState implements State {
         return durableIndex;
     }
 
-    /** Number of records in it, of all tables. */
+    /** Returns the number of records in all tables. */
     public int size() {
         return map.size();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Commands of a few people who come and go, and of operators who keep changing what those may do. */
+/** Generates random commands from a few users, mixed with changes to users, roles and tokens. */
 public final class RandomCallers {
     private static final String[] NAMES = {"ann", "root", "operator"};
     private static final String[] ROLES = {"r0", "r: 1", "root"};
@@ -23,9 +23,9 @@ public final class RandomCallers {
     public Command next(long revision) {
         int kind = random.nextInt(20);
         if (kind == 0) {
-            return request(revision); // Nobody says who he is.
+            return request(revision); // Unauthenticated.
         }
-        Command command = kind < 6 ? aboutAccess() : kind < 10 ? edit() : request(revision);
+        Command command = kind < 6 ? accessCommand() : kind < 10 ? edit() : request(revision);
         return new Command.Authenticated(kind % 2 == 0 ? Credential.SERVER : caller(), command);
     }
 
@@ -56,7 +56,7 @@ public final class RandomCallers {
 
     private Credential token() {
         byte[] hash = new byte[Credential.HASH_BYTES];
-        hash[random.nextBoolean() ? 0 : 31] = (byte) random.nextInt(4); // Some have the same id.
+        hash[random.nextBoolean() ? 0 : 31] = (byte) random.nextInt(4); // Some tokens share an ID.
         return Credential.ofToken(hash);
     }
 
@@ -86,7 +86,7 @@ public final class RandomCallers {
                 : new Password(token(), new Password.Salt(random.nextLong(), random.nextLong(), 1 + random.nextInt(9)));
     }
 
-    private AccessCommand aboutAccess() {
+    private AccessCommand accessCommand() {
         return switch (random.nextInt(12)) {
             case 0 ->
                 new AccessCommand.SetAuthEnabled(

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Commands, keys and ranges drawn so that they meet often: few keys, awkward bytes, edges of the permitted lengths. */
+/** Generates random commands, keys and ranges. It favors collisions, unusual bytes and lengths near the limits. */
 public final class RandomCommands {
     private static final byte[] ALPHABET = {0, 1, '/', 'a', 'b', 0x7f, (byte) 0x80, (byte) 0xfe, (byte) 0xff};
 
@@ -26,7 +26,7 @@ public final class RandomCommands {
         oneLargeValueIn = 2;
     }
 
-    /** Prints the seed before anything can fail; {@code -Dbalsa.seed=N} repeats a run. */
+    /** Prints and returns the seed. {@code -Dbalsa.seed=N} reproduces a run. */
     public static long seed(String test) {
         long seed = RandomInputs.seed();
         System.out.println(test + ": -Dbalsa.seed=" + seed);
@@ -41,7 +41,7 @@ public final class RandomCommands {
         };
     }
 
-    /** Few keys on few leases, so that small {@code LeaseLimits} are reached. */
+    /** Returns a command on a small set of keys and leases, so that low {@code LeaseLimits} are reached. */
     public Command crowding(long revision) {
         long lease = lease(revision);
         Command put = new Command.Put(Key.of("n" + random.nextInt(6)), value(), Precondition.NONE, false);
@@ -64,7 +64,7 @@ public final class RandomCommands {
             case 0 -> aboutLeases(revision);
             case 1 -> {
                 long fence = lease(revision);
-                Command guarded = random.nextInt(4) == 0 ? new LeaseCommand.Revoke(fence) : ofKeys(revision);
+                Command guarded = random.nextInt(4) == 0 ? new LeaseCommand.Revoke(fence) : keyCommand(revision);
                 yield new Command.Fenced(lock(), fence, guarded);
             }
             case 2 -> {
@@ -73,7 +73,7 @@ public final class RandomCommands {
                         ? new Command.WithLease(0, ttl(), write)
                         : new Command.WithLease(lease(revision), 0, write);
             }
-            default -> ofKeys(revision);
+            default -> keyCommand(revision);
         };
     }
 
@@ -87,7 +87,7 @@ public final class RandomCommands {
         };
     }
 
-    /** Often one that there is: leases are called after recent revisions. */
+    /** Returns a lease ID that often exists, because a lease's ID is the revision that created it. */
     private long lease(long revision) {
         return Math.max(1, revision - random.nextInt(12));
     }
@@ -105,7 +105,7 @@ public final class RandomCommands {
         return Key.of("lock" + random.nextInt(3));
     }
 
-    private Command ofKeys(long revision) {
+    private Command keyCommand(long revision) {
         int kind = random.nextInt(20);
         if (kind == 0) {
             int keysMax = random.nextBoolean() ? Command.DeleteRange.KEYS_MAX : 1 + random.nextInt(8);
@@ -198,7 +198,7 @@ public final class RandomCommands {
         return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }
 
-    /** Prefixes, intervals, open ends, and now and then one that ends before it begins. */
+    /** Returns a prefix or an interval, which may be unbounded or reversed. */
     public KeyRange range() {
         if (random.nextInt(3) == 0) {
             return KeyRange.ofPrefix(bytes(0, Key.BYTES_MAX + 5));
@@ -206,7 +206,7 @@ public final class RandomCommands {
         return new KeyRange(bytes(0, Key.BYTES_MAX + 5), random.nextInt(4) == 0 ? null : bytes(0, Key.BYTES_MAX + 5));
     }
 
-    /** Every option, at each of its edges. */
+    /** Returns a page query with random options, including their extreme values. */
     public Query.Page page() {
         byte[] after = random.nextBoolean() ? null : bytes(0, Key.BYTES_MAX + 5);
         byte[] delimiter = random.nextBoolean() ? null : bytes(0, 2);
@@ -227,7 +227,7 @@ public final class RandomCommands {
                 folderPrefixBytes);
     }
 
-    /** Mostly one to three bytes; now and then as long as it may be. */
+    /** Returns up to three bytes usually, and occasionally a length near the limit. */
     private byte[] bytes(int lengthMin, int lengthMax) {
         // Half of the long ones are near the limit of the older command versions.
         int longest = lengthMax > Key.SHORT_BYTES_MAX && random.nextBoolean()
@@ -236,7 +236,7 @@ public final class RandomCommands {
         int length = random.nextInt(30) == 0 ? longest - random.nextInt(2) : lengthMin + random.nextInt(4 - lengthMin);
         byte[] bytes = new byte[length];
         for (int at = 0; at < length; at++) {
-            // Long ones agree in all but their ends, else no two of them would ever be neighbours.
+            // Long keys differ only at the start and near the length limits, so that they share long prefixes.
             bytes[at] = at > 2 && at < Key.BYTES_MAX - 2 && Math.abs(at - Key.SHORT_BYTES_MAX) > 2
                     ? (byte) 0xff
                     : ALPHABET[random.nextInt(ALPHABET.length)];
@@ -251,7 +251,7 @@ public final class RandomCommands {
                 .array();
     }
 
-    /** One character a byte: sorts, searches and compares as the bytes do. */
+    /** Decodes bytes as ISO 8859-1, so that the strings sort and compare like the unsigned bytes. */
     public static String latin(byte @Nullable [] bytes) {
         return bytes == null ? "(none)" : new String(bytes, StandardCharsets.ISO_8859_1);
     }

@@ -15,7 +15,7 @@ public final class RandomEtcdCommands {
     private static final int KEYS = 8;
     private static final int LEASES_REMEMBERED = 4;
 
-    /** Out of the reach of revisions. The last one collides with an ID that the store chooses. */
+    /** Client-chosen lease IDs that no revision reaches. The last one collides with a server-generated ID. */
     private static final List<Long> CHOSEN_IDS = List.of(-1L, Long.MIN_VALUE, Long.MAX_VALUE, (1L << 52) + 100);
 
     private final RandomGenerator random;
@@ -70,7 +70,7 @@ public final class RandomEtcdCommands {
             try {
                 return new Command.Txn(conditions, then, otherwise);
             } catch (IllegalArgumentException writtenTwice) {
-                // Draw another one.
+                // The transaction writes a key twice; generate another.
             }
         }
     }
@@ -128,7 +128,7 @@ public final class RandomEtcdCommands {
         };
     }
 
-    /** May be the next revision. */
+    /** Returns a recent revision, or the next one, which does not exist yet. */
     private long recentRevision() {
         return Math.max(0, revision + 1 - random.nextLong(1L << random.nextInt(1, 8)));
     }

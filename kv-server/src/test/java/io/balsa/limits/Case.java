@@ -8,9 +8,9 @@ import java.util.function.IntFunction;
 /**
  * One kind of request, at or just past a limit.
  *
- * @param route as the route table names it
- * @param target of each client, by its number
- * @param body of each client, by its number
+ * @param route the route's name in the route table
+ * @param target maps a client's number to its request target
+ * @param body maps a client's number to its request body
  * @param binaryType the content type of a binary body, which has one character per byte; empty for a text body
  * @param expected a regular expression for the outcomes that are correct, besides rejections by a budget
  * @param trigger runs once all clients have sent their requests
@@ -29,7 +29,7 @@ record Case(
         SMALL_RESPONSE,
         /** Also tried with slow and stalled readers. */
         LARGE_RESPONSE,
-        /** Like a large response, but the client leaves after one value. */
+        /** Like a large response, but the client disconnects after one value. */
         STREAM,
         /** A chunked response that the server ends. */
         FINITE_STREAM

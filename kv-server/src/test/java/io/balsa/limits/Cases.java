@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class Cases {
     static final int VALUE_BYTES = 1 << 20;
 
-    /** Together they exceed a server's heap. */
+    /** Enough values to exceed a server's heap. */
     static final int LARGE_VALUES = 300;
 
     static final String VALUE = "v".repeat(VALUE_BYTES);
@@ -41,7 +41,7 @@ public final class Cases {
                 .collect(Collectors.toSet());
     }
 
-    /** @param lease one with 10,000 keys */
+    /** @param lease the ID of a lease with 10,000 keys */
     static List<Case> all(long lease) {
         return Stream.of(
                         reads(),
@@ -183,7 +183,7 @@ public final class Cases {
                 Case.of("GET /ui", "", "/ui").expecting("30."),
                 Case.of("GET /ui/{file}", "", "/ui/main.js"),
                 Case.of("GET /v1/cluster/elections/{term}", "", "/v1/cluster/elections/1"),
-                // These would change the cluster under the other cases, so they name a server that cannot be meant.
+                // These name a nonexistent server, because changing the cluster would affect the other cases.
                 Case.of("POST /v1/cluster/members", "no address", "/v1/cluster/members")
                         .withBody("{\"id\":\"n9\"}")
                         .expecting("400 .*"),
@@ -273,7 +273,7 @@ public final class Cases {
                         .expecting(TOO_LARGE));
     }
 
-    /** Last, since they remove the data of the others. */
+    /** These cases run last, because they delete the data that the others use. */
     private static List<Case> deletes(long lease) {
         return List.of(
                 Case.of("DELETE " + KEY, "with prev", client -> "/v1/kv/" + large(client % 50) + "?prev")

@@ -78,7 +78,7 @@ final class Crowd {
         while (open > 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
             if (System.nanoTime() - triggerAt > 0 && triggered.isDone()) {
                 triggered = CompletableFuture.runAsync(trigger);
-                triggerAt += 2 * PACED.toNanos(); // Again, for watches that began late.
+                triggerAt += 2 * PACED.toNanos(); // Repeat it for watches that started late.
             }
             boolean paced = pace != Pace.FAST && System.nanoTime() - start < PACED.toNanos();
             int readBytes = !paced ? scratch.capacity() : pace == Pace.SLOW ? SLOW_READ_BYTES : 0;
@@ -158,7 +158,7 @@ final class Crowd {
                 return "disconnected";
             }
             String status = beginning.substring(9, 12);
-            Matcher etcdError = ETCD_ERROR.matcher(ending); // In a stream it follows the status 200.
+            Matcher etcdError = ETCD_ERROR.matcher(ending); // A stream reports errors after status 200.
             if (etcdError.find()) {
                 return status + " " + etcdError.group(1);
             }

@@ -149,7 +149,7 @@ final class EtcdCases {
                         .as(LARGE_RESPONSE));
     }
 
-    /** Last, since they remove the data of the others. */
+    /** These cases run last, because they delete the data that the others use. */
     private static List<Case> deletes() {
         return List.of(
                 of("kv/deleterange", "delete 10,000 keys with previous values")

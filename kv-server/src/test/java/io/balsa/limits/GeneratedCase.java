@@ -28,7 +28,7 @@ record GeneratedCase(
     /** All clients keep their connections open until the heap has been measured. */
     enum Arrival {
         AT_ONCE(1_000),
-        /** No budget for requests in flight rejects these, so they show what remains afterwards. */
+        /** These stay within the in-flight budgets, so they reveal memory that is retained after a request. */
         ONE_AT_A_TIME(300),
         /** Every third client stops in the middle of its request, and none reads. */
         STALLED(1_000);
@@ -53,7 +53,7 @@ record GeneratedCase(
         return cases;
     }
 
-    /** The role of the server alternates, so that each method and arrival meets both. */
+    /** Alternates between leader and follower, so that each method and arrival pattern is tested on both. */
     private static List<GeneratedCase> of(Method<?, ?> method, boolean malformed) {
         List<GeneratedCase> cases = new ArrayList<>();
         for (boolean isGrpc : encodings(method)) {

@@ -41,10 +41,12 @@ public final class GeneratedSuite {
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    /** What the fixed limits on connections, calls and watches assume for one of them. */
+    /** The memory that the server's limits assume per connection or call. */
     private static final int ITEM_BYTES = 8 << 10;
 
-    /** For what no client holds: the log's cache, entries being replicated, and garbage that the collector leaves in place. */
+    /**
+     * The allowance for memory not charged to clients: the log cache, entries being replicated and uncollected garbage.
+     */
     private static final long SLACK_BYTES = 48 << 20;
 
     private final LocalCluster cluster;
@@ -238,7 +240,7 @@ public final class GeneratedSuite {
         long startNanos = System.nanoTime();
         long term = cluster.term();
         int target = cluster.port(0, atFollower);
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         List<RawCall> calls = new ArrayList<>();
         List<String> outcomes;
         long live;
@@ -251,7 +253,7 @@ public final class GeneratedSuite {
             live = servers.get(target).liveBytes();
             allowed = idleBytes.get(target) + SLACK_BYTES + Math.max(chargedBefore, chargedBytes(target));
             if (live > allowed) {
-                wrong.add("no account explains " + ((live - allowed) >> 20) + " MiB of live heap");
+                violations.add("no account explains " + ((live - allowed) >> 20) + " MiB of live heap");
             }
             awaitService(target);
             outcomes = calls.stream()
@@ -260,18 +262,18 @@ public final class GeneratedSuite {
             calls.forEach(RawCall::close);
             waitMillis = bystander.takeLongestGapMillis();
             if (!bystander.holdsLock()) {
-                wrong.add("the bystander lost its lock: " + bystander.lossReason());
+                violations.add("the bystander lost its lock: " + bystander.lossReason());
             }
         }
         for (ServerMemory server : servers) {
-            if (!becomes(() -> server.openAccounts().isEmpty())) {
-                wrong.add("accounts are left open: " + server.openAccounts());
+            if (!becomesTrue(() -> server.openAccounts().isEmpty())) {
+                violations.add("accounts are left open: " + server.openAccounts());
             }
         }
         outcomes.stream()
                 .filter(outcome -> outcome.contains("internal error") || outcome.contains("unexpected outcome"))
                 .findFirst()
-                .ifPresent(wrong::add);
+                .ifPresent(violations::add);
         long served = outcomes.stream()
                 .filter(outcome -> outcome.equals(RawCall.OK) || outcome.equals(RawCall.OPEN))
                 .count();
@@ -285,11 +287,11 @@ public final class GeneratedSuite {
                 live >> 20,
                 allowed >> 20,
                 (System.nanoTime() - startNanos) / 1e9);
-        if (wrong.isEmpty()) {
+        if (violations.isEmpty()) {
             passed++;
         } else {
-            failures.add(name + ": " + wrong);
-            System.out.println("FAILED: " + wrong);
+            failures.add(name + ": " + violations);
+            System.out.println("FAILED: " + violations);
         }
     }
 
@@ -326,12 +328,12 @@ public final class GeneratedSuite {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        if (!becomes(condition)) {
-            throw new TimeoutException("waited in vain for " + what);
+        if (!becomesTrue(condition)) {
+            throw new TimeoutException("timed out waiting for " + what);
         }
     }
 
-    private static boolean becomes(Callable<Boolean> condition) throws Exception {
+    private static boolean becomesTrue(Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + WAIT_MAX.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {

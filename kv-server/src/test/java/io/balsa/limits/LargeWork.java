@@ -78,7 +78,7 @@ public final class LargeWork {
             work.compare(filter, "del --prefix", 100_000, work::deletePrefix);
             work.compare(filter, "1,000 watchers of one delete", 5_000, work::watchDelete);
             work.compare(filter, "make-mirror", 500_000, work::mirror);
-            work.checkRefusal();
+            work.checkOversizedDelete();
         } catch (Exception | AssertionError failure) {
             failure.printStackTrace();
             System.exit(1);
@@ -109,8 +109,11 @@ public final class LargeWork {
         }
     }
 
-    /** History does not record the previous values of a delete of 40 MB. The watcher and the operator both learn of it. */
-    private void checkRefusal() throws Exception {
+    /**
+     * Checks that a watcher is cancelled and a warning is logged when a delete is too large to record its previous
+     * values.
+     */
+    private void checkOversizedDelete() throws Exception {
         for (int i = 0; i < 40; i++) {
             client.call(Methods.PUT, put("refused/" + i, "v".repeat(1_000_000)).build());
         }

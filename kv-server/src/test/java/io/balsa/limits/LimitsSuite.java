@@ -27,7 +27,7 @@ public final class LimitsSuite {
     private static final String OVERWRITES = "overwrites of all sizes under a watch";
     private static final String BY_A_BUDGET = "429 busy|503 response_dropped|" + EtcdCases.BY_A_BUDGET;
 
-    /** Correct only if the leader has changed. */
+    /** Outcomes that are allowed only if the leader has changed. */
     private static final String BY_AN_ELECTION =
             "307 not_leader|503 (no_leader|leader_changed)|" + EtcdCases.BY_AN_ELECTION;
 
@@ -197,22 +197,22 @@ public final class LimitsSuite {
                 bystander.takeLongestGapMillis(),
                 peak);
         String allowed = request.expected() + "|" + BY_A_BUDGET + (elections > 0 ? "|" + BY_AN_ELECTION : "");
-        List<String> wrong = new ArrayList<>(outcomes.keySet());
-        wrong.removeIf(outcome -> outcome.matches(allowed));
+        List<String> violations = new ArrayList<>(outcomes.keySet());
+        violations.removeIf(outcome -> outcome.matches(allowed));
         if (elections == 0 && outcomes.keySet().stream().noneMatch(outcome -> outcome.matches(request.expected()))) {
-            wrong.add("no request was served");
+            violations.add("no request was served");
         }
         if (peak > LocalCluster.MEMORY_MEBIBYTES) {
-            wrong.add("a server used " + peak + " MiB");
+            violations.add("a server used " + peak + " MiB");
         }
         boolean holdsLock = bystander.holdsLock();
         if (!holdsLock) {
-            wrong.add("the bystander lost its lock: " + bystander.lossReason());
+            violations.add("the bystander lost its lock: " + bystander.lossReason());
         }
-        if (wrong.isEmpty()) {
+        if (violations.isEmpty()) {
             passed++;
         } else {
-            failures.add(request + ", " + pace + ": " + wrong);
+            failures.add(request + ", " + pace + ": " + violations);
         }
         return holdsLock;
     }

@@ -108,7 +108,7 @@ final class LocalCluster {
         return number(request(leaderPort(), "GET", "/v1/status", ""), "\"term\":");
     }
 
-    /** Returns how many slow turns of that server took at most so many milliseconds of CPU time. */
+    /** Returns the server's cumulative histogram of slow turns, keyed by CPU time in milliseconds. */
     NavigableMap<Double, Long> turns(int port) throws IOException, InterruptedException {
         TreeMap<Double, Long> buckets = new TreeMap<>();
         TURN_BUCKET

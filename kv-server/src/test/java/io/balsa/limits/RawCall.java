@@ -118,7 +118,7 @@ final class RawCall {
         }
     }
 
-    /** Closes the socket without a goodbye. */
+    /** Closes the socket without sending GOAWAY. */
     void close() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         var unused = first == null ? channel.close() : first.close();

@@ -35,7 +35,7 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
     /** The key, lock or election that requests name. Their ranges end at {@code zzz…}. */
     static final String KEY = "zz/key";
 
-    /** Legal as a value, and still legal in base64. */
+    /** Within the size limit both as raw bytes and in base64. */
     private static final int FIELD_BYTES = 1_500_000;
 
     private static final int STREAM_FIELD_BYTES = 11_000;
@@ -115,7 +115,7 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
         return shapes;
     }
 
-    /** Returns a request that a server accepts, so that a changed field gets as far as it can. */
+    /** Returns a valid request, so that variants of it are not rejected for an unrelated field. */
     private static Message ordinary(Descriptor type) {
         Message.Builder message = DynamicMessage.newBuilder(type);
         for (FieldDescriptor field : type.getFields()) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What a server must not use more and more of under a steady load. */
+/** A server resource whose usage must level off under a steady load. */
 enum Resource {
     MEMORY("anonymous memory, MiB", 16),
     LOG("log files, MiB", 16),
@@ -19,7 +19,7 @@ enum Resource {
 
     final String label;
 
-    /** Growth up to this, or up to a tenth, is noise. */
+    /** Growth of up to this amount, or up to 10%, counts as noise. */
     private final long noise;
 
     Resource(String label, long noise) {

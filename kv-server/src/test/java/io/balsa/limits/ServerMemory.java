@@ -42,7 +42,7 @@ final class ServerMemory {
         heap = ManagementFactory.getPlatformMXBean(connector.getMBeanServerConnection(), MemoryMXBean.class);
     }
 
-    /** Forces a full collection, and returns what has survived. */
+    /** Forces a full garbage collection, and returns the used heap size. */
     long liveBytes() {
         heap.gc();
         return heap.getHeapMemoryUsage().getUsed();

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Nothing of a log but what a turn needs. */
+/** A minimal in-memory log with injectable failures. It supports neither truncation nor snapshots. */
 class MemoryLog implements Storage {
     private final List<LogEntry> entries = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
@@ -56,7 +56,7 @@ class MemoryLog implements Storage {
 
     @Override
     public void reset(EntryId anchor) {
-        throw new AssertionError("nothing is installed here");
+        throw new AssertionError("this log does not support snapshots");
     }
 
     @Override

@@ -8,11 +8,11 @@ import io.balsa.raft.Raft;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
-/** A {@link RaftLoop} that starts with nothing, and whose log is never cut. */
+/** Creates {@link RaftLoop}s that start empty and never compact their log. */
 final class TestLoop {
     private TestLoop() {}
 
-    /** Of the server that is the first of the voters. */
+    /** Creates the loop of the first of the {@code voters}. */
     static RaftLoop of(
             KvStateMachine stateMachine, MemoryLog log, Transport transport, Observer observer, NodeId... voters) {
         return of(stateMachine, log, VoterRecorder.NONE, transport, observer, voters);
@@ -21,28 +21,28 @@ final class TestLoop {
     static RaftLoop of(
             KvStateMachine stateMachine,
             MemoryLog log,
-            VoterRecorder voterNotes,
+            VoterRecorder voterRecorder,
             Transport transport,
             Observer observer,
             NodeId... voters) {
-        return of(stateMachine, log, voterNotes, transport, observer, System::nanoTime, voters);
+        return of(stateMachine, log, voterRecorder, transport, observer, System::nanoTime, voters);
     }
 
     static RaftLoop of(
             KvStateMachine stateMachine,
             MemoryLog log,
-            VoterRecorder voterNotes,
+            VoterRecorder voterRecorder,
             Transport transport,
             Observer observer,
             LongSupplier nanoClock,
             NodeId... voters) {
-        return of(stateMachine, log, voterNotes, transport, observer, nanoClock, () -> 0, voters);
+        return of(stateMachine, log, voterRecorder, transport, observer, nanoClock, () -> 0, voters);
     }
 
     static RaftLoop of(
             KvStateMachine stateMachine,
             MemoryLog log,
-            VoterRecorder voterNotes,
+            VoterRecorder voterRecorder,
             Transport transport,
             Observer observer,
             LongSupplier nanoClock,
@@ -63,7 +63,7 @@ final class TestLoop {
                 log,
                 Snapshots.NONE,
                 new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
-                voterNotes,
+                voterRecorder,
                 transport,
                 observer,
                 nanoClock,

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class data sharing archive for the hundreds of servers and commands that tests start; it saves each about a third of its start.
- * The first test JVM that needs it records it, and again whenever the class path's content or the JDK has changed.
+ * A class data sharing archive that cuts about a third from the startup time of the JVMs that tests launch. It is
+ * created on first use, and recreated when the class path's contents or the JDK change.
  */
 final class ClassArchive {
     private static final Path CLASSES = Path.of("target/classes").toAbsolutePath();
@@ -58,7 +58,7 @@ final class ClassArchive {
                 record(jars);
                 Files.writeString(stamp, fingerprint);
             }
-            // Tests read the output of commands, so the JVM must not comment on the archive.
+            // Tests check the output of commands, so suppress the JVM's warnings about the archive.
             return List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:disable", "-cp", jars);
         }
     }
@@ -108,7 +108,7 @@ final class ClassArchive {
             await("ready: " + server)
                     .atMost(Duration.ofMinutes(3))
                     .until(() -> !server.isAlive() || kv.isReady(server.http()));
-            assertThat(server.isAlive()).as("%s runs", server).isTrue();
+            assertThat(server.isAlive()).as("%s is running", server).isTrue();
             kv.put(server.http(), "key", "value");
             kv.all(server.http(), "key", "linearizable");
             kv.read(server.http(), "/metrics");

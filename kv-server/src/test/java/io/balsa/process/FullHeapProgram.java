@@ -32,7 +32,7 @@ final class FullHeapProgram {
                 awaitRenewal(lock);
                 int terms = TERMS.get();
                 BooleanSupplier isLost = () -> !working && !lock.isAlive();
-                var unused = isLost.getAsBoolean(); // Links its code while there is memory.
+                var unused = isLost.getAsBoolean(); // Link the lambda while memory is still available.
 
                 boolean stoppedInTime = await(() -> fillHeap() && isLost.getAsBoolean());
                 ballast = null;
@@ -59,13 +59,16 @@ final class FullHeapProgram {
         }
     }
 
-    /** A class whose initialization runs out of memory is unusable for good, so the renewal's classes must be ready. */
+    /**
+     * Waits for one renewal to load its classes. A class whose initialization runs out of memory is permanently
+     * unusable.
+     */
     private static void awaitRenewal(Held lock) throws InterruptedException {
         long end = System.nanoTime() + lock.remaining().plus(TTL.dividedBy(8)).toNanos();
         require("renews", await(() -> System.nanoTime() + lock.remaining().toNanos() - end > 0));
     }
 
-    /** Takes whatever memory has become free. */
+    /** Allocates all free heap memory. */
     private static boolean fillHeap() {
         for (int size = 1 << 14; size >= 1; ) {
             try {

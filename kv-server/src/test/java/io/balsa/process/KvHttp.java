@@ -21,30 +21,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP API, called plainly: each request once, redirects followed, no repetition behind the test's back. Thread-safe. */
+/** A minimal client for the HTTP API that follows redirects but never retries. Thread-safe. */
 public final class KvHttp {
     static final Duration REQUEST_MAX = Duration.ofSeconds(5);
 
-    /** No test measures how long a page takes, and the machine may be busy. */
+    /** Generous, because no test measures list latency and the machine may be busy. */
     private static final Duration PAGE_MAX = Duration.ofSeconds(30);
 
     private static final JsonFactory JSON = new JsonFactory();
 
     private static final int REDIRECT = 307;
 
-    /** Times that a request is sent elsewhere, since the server it went to does not lead. */
     private static final int REDIRECTS_MAX = 5;
 
     private final HttpClient client;
 
-    /** By error code. */
+    /** The number of failed writes by error code. */
     private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
 
     public KvHttp() {
         this(null);
     }
 
-    /** @param tls for URLs with {@code https}; null: as the JVM has it */
+    /** @param tls the context for {@code https} URLs, or null for the JVM's default */
     KvHttp(@Nullable SSLContext tls) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
@@ -54,28 +53,26 @@ public final class KvHttp {
         client = (tls == null ? builder : builder.sslContext(tls)).build();
     }
 
-    /** What an answer, or none, proves about a write. */
+    /** The outcome of a write, as far as the client can know it. */
     public enum Outcome {
         APPLIED,
         NOT_APPLIED,
         UNKNOWN
     }
 
-    /** A key as a server answers it. */
     public record Item(String value, long version, long modRevision) {}
 
-    /** A server's answer, whatever its status. */
     public record Answer(int status, String body) {
         public Map<String, String> fields() {
             try {
                 return KvHttp.fields(body);
             } catch (IOException notJson) {
-                throw new AssertionError("not an object of JSON: " + body, notJson);
+                throw new AssertionError("not a JSON object: " + body, notJson);
             }
         }
     }
 
-    /** Creates a key, once. */
+    /** Writes a key that must not exist yet. */
     Outcome create(URI server, String key, String value) {
         return write(request(server, "/v1/kv/" + key)
                 .header("If-None-Match", "*")
@@ -83,29 +80,27 @@ public final class KvHttp {
                 .build());
     }
 
-    /** Sets a key, once. */
     public Outcome put(URI server, String key, String value) {
         return write(request(server, "/v1/kv/" + key)
                 .PUT(HttpRequest.BodyPublishers.ofString(value))
                 .build());
     }
 
-    /** Deletes a key, once. */
     public Outcome delete(URI server, String key) {
         return write(request(server, "/v1/kv/" + key).DELETE().build());
     }
 
-    /** {@link #create}, without waiting for it. */
+    /** Runs {@link #create} asynchronously. */
     CompletableFuture<Outcome> createLater(URI server, String key, String value) {
         return CompletableFuture.supplyAsync(() -> create(server, key, value));
     }
 
-    /** {@link #put}, without waiting for it. */
+    /** Runs {@link #put} asynchronously. */
     public CompletableFuture<Outcome> putLater(URI server, String key, String value) {
         HttpRequest request = request(server, "/v1/kv/" + key)
                 .PUT(HttpRequest.BodyPublishers.ofString(value))
                 .build();
-        return sendLater(request, HttpResponse.BodyHandlers.ofString()).handle((response, failure) -> {
+        return sendAsync(request, HttpResponse.BodyHandlers.ofString()).handle((response, failure) -> {
             if (failure == null) {
                 return outcome(request, response);
             }
@@ -128,15 +123,15 @@ public final class KvHttp {
     }
 
     private Outcome outcome(HttpRequest request, HttpResponse<String> response) {
-        Answer answer = new Answer(response.statusCode(), response.body());
-        if (answer.status() == 200 || answer.status() == 201) {
+        Answer result = new Answer(response.statusCode(), response.body());
+        if (result.status() == 200 || result.status() == 201) {
             return Outcome.APPLIED;
         }
-        Map<String, String> fields = answer.fields();
+        Map<String, String> fields = result.fields();
         refusals.merge(String.valueOf(fields.get("code")), 1, Integer::sum);
         String outcome = fields.get("outcome");
         if ("not_applied".equals(outcome)) {
-            if (answer.status() == 412) {
+            if (result.status() == 412) {
                 throw new AssertionError("a key that was never written exists already: " + request.uri());
             }
             return Outcome.NOT_APPLIED;
@@ -144,23 +139,26 @@ public final class KvHttp {
         if ("unknown".equals(outcome)) {
             return Outcome.UNKNOWN;
         }
-        throw new AssertionError("an answer that says nothing about the outcome: " + answer);
+        throw new AssertionError("an error response has no outcome: " + result);
     }
 
-    /** How many writes were answered with this error code so far. */
+    /** Returns the number of writes that have failed with this error code. */
     public int refusals(String code) {
         return refusals.getOrDefault(code, 0);
     }
 
-    /** One read, without waiting for it; fails with an IOException when no answer came. */
+    /** Reads a key asynchronously. The future fails with an {@link IOException} if there is no response. */
     public CompletableFuture<Answer> get(URI server, String key, String consistency) {
         HttpRequest request =
                 request(server, "/v1/kv/" + key + "?consistency=" + consistency).build();
-        return sendLater(request, HttpResponse.BodyHandlers.ofString())
+        return sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> new Answer(response.statusCode(), response.body()));
     }
 
-    /** As what a read by lease is served: {@code lease}, {@code linearizable}, or nothing when it is refused. */
+    /**
+     * Requests a lease read, and returns the consistency used: {@code lease}, {@code linearizable}, or empty if
+     * rejected.
+     */
     String leaseReadIs(URI server, String key) throws IOException, InterruptedException {
         HttpRequest request =
                 request(server, "/v1/kv/" + key + "?consistency=lease").build();
@@ -170,24 +168,23 @@ public final class KvHttp {
                 .orElse("");
     }
 
-    /** Any other GET. */
+    /** Sends a GET request to any path. */
     public Answer read(URI server, String path) throws IOException, InterruptedException {
-        return answer(request(server, path).build());
+        return execute(request(server, path).build());
     }
 
-    /** Any POST. */
     Answer post(URI server, String path, String body) throws IOException, InterruptedException {
-        return answer(request(server, path)
+        return execute(request(server, path)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build());
     }
 
-    private Answer answer(HttpRequest request) throws IOException, InterruptedException {
+    private Answer execute(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> response = send(request, HttpResponse.BodyHandlers.ofString());
         return new Answer(response.statusCode(), response.body());
     }
 
-    /** Every key that begins with {@code prefix}, page by page. */
+    /** Lists all keys with this prefix, following pagination. */
     public Map<String, Item> all(URI server, String prefix, String consistency)
             throws IOException, InterruptedException {
         Map<String, Item> items = new TreeMap<>();
@@ -205,14 +202,14 @@ public final class KvHttp {
         return items;
     }
 
-    /** The fields of {@code /v1/status}; empty when the server does not answer. */
+    /** Returns the fields of {@code /v1/status}, or an empty map if the server does not respond. */
     public Map<String, String> status(URI server) {
         try {
             HttpRequest request = HttpRequest.newBuilder(server.resolve("/v1/status"))
                     .timeout(Duration.ofSeconds(1))
                     .build();
             return fields(send(request, HttpResponse.BodyHandlers.ofString()).body());
-        } catch (IOException noAnswer) {
+        } catch (IOException noResponse) {
             return Map.of();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -226,7 +223,7 @@ public final class KvHttp {
                     .timeout(Duration.ofSeconds(1))
                     .build();
             return send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException noAnswer) {
+        } catch (IOException noResponse) {
             return false;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -238,26 +235,26 @@ public final class KvHttp {
             throws IOException, InterruptedException {
         HttpResponse<T> response = client.send(request, handler);
         for (int i = 0; i < REDIRECTS_MAX && response.statusCode() == REDIRECT; i++) {
-            response = client.send(elsewhere(request, response), handler);
+            response = client.send(redirected(request, response), handler);
         }
         return response;
     }
 
-    private <T> CompletableFuture<HttpResponse<T>> sendLater(HttpRequest request, HttpResponse.BodyHandler<T> handler) {
-        CompletableFuture<HttpResponse<T>> answer = client.sendAsync(request, handler);
+    private <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, HttpResponse.BodyHandler<T> handler) {
+        CompletableFuture<HttpResponse<T>> result = client.sendAsync(request, handler);
         for (int i = 0; i < REDIRECTS_MAX; i++) {
-            answer = answer.thenCompose(response -> response.statusCode() == REDIRECT
-                    ? client.sendAsync(elsewhere(request, response), handler)
+            result = result.thenCompose(response -> response.statusCode() == REDIRECT
+                    ? client.sendAsync(redirected(request, response), handler)
                     : CompletableFuture.completedFuture(response));
         }
-        return answer;
+        return result;
     }
 
     /**
-     * The redirected request. Not left to the client, since that of JDK 17 forgets to stop the clock of the first request: it
-     * closes the connection when that runs out, under whatever it carries then.
+     * Builds the request that follows a redirect. JDK 17's own redirect handling does not cancel the first request's
+     * timeout, which later closes the connection while another request is using it.
      */
-    private static HttpRequest elsewhere(HttpRequest request, HttpResponse<?> response) {
+    private static HttpRequest redirected(HttpRequest request, HttpResponse<?> response) {
         String location = response.headers().firstValue("Location").orElseThrow();
         return HttpRequest.newBuilder(request, (name, value) -> true)
                 .uri(request.uri().resolve(location))
@@ -268,7 +265,7 @@ public final class KvHttp {
         return HttpRequest.newBuilder(server.resolve(path)).timeout(REQUEST_MAX);
     }
 
-    /** The scalars of one flat object, as text. */
+    /** Returns the top-level scalar fields of a JSON object as strings. */
     private static Map<String, String> fields(String json) throws IOException {
         Map<String, String> fields = new LinkedHashMap<>();
         try (JsonParser parser = JSON.createParser(json)) {
@@ -287,7 +284,7 @@ public final class KvHttp {
         return fields;
     }
 
-    /** Adds the page's items; returns the cursor when there are more. */
+    /** Adds the page's items to {@code items}, and returns the next cursor, or null after the last page. */
     private static @Nullable String readPage(String json, Map<String, Item> items) throws IOException {
         String cursor = null;
         boolean more = false;

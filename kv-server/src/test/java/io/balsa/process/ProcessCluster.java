@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Servers n1, n2, … as processes of their own on 127.0.0.1. Their logs stay in {@code target/process-logs/NAME}; their data
- * goes with {@link #close}, which kills everything that was started here.
+ * A cluster of server processes n1, n2, … on 127.0.0.1. {@link #close} kills them and deletes their data, but keeps
+ * their logs in {@code target/process-logs/NAME}.
  */
 final class ProcessCluster implements AutoCloseable {
-    /** A JVM starts in a second or two; a busy machine with two cores takes its time, and nobody waits longer than it needs. */
+    /** Generous, because startup can be very slow on a busy machine. */
     private static final Duration READY_MAX = Duration.ofMinutes(3);
 
     private static final Duration CONVERGED_MAX = Duration.ofMinutes(3);
@@ -34,7 +34,7 @@ final class ProcessCluster implements AutoCloseable {
     private final Map<String, ServerProcess> servers = new LinkedHashMap<>();
     private final Map<String, Integer> raftPorts = new LinkedHashMap<>();
     private final String name;
-    /** By dialling and dialled server. */
+    /** Keyed by source and destination, as in {@code n1>n2}. */
     private final Map<String, TcpProxy> proxies = new TreeMap<>();
 
     private final KvHttp kv = new KvHttp();
@@ -72,7 +72,7 @@ final class ProcessCluster implements AutoCloseable {
                     "--state-map-gb",
                     "2"));
             if (withProxies) {
-                // It says that it is where nobody listens: those who dial it would find a way round its proxies.
+                // Advertise an unused port, so that peers cannot bypass the proxies.
                 arguments.addAll(List.of("--advertise-raft", "127.0.0.1:" + Ports.free()));
             }
             arguments.addAll(more);
@@ -81,7 +81,7 @@ final class ProcessCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(killer);
     }
 
-    /** One more server, started: of no cluster's first servers. */
+    /** Starts a server that is not one of the initial members. */
     ServerProcess startAnother(String id, String... arguments) throws IOException {
         int httpPort = Ports.free();
         if (!raftPorts.containsKey(id)) {
@@ -109,7 +109,7 @@ final class ProcessCluster implements AutoCloseable {
         return server;
     }
 
-    /** A server that waits to be taken into this cluster. */
+    /** Starts a server that waits to be added to this cluster. */
     ServerProcess startJoining(String id) throws IOException {
         return startAnother(id, "--join", "--cluster-id", name);
     }
@@ -118,7 +118,7 @@ final class ProcessCluster implements AutoCloseable {
         return "127.0.0.1:" + raftPorts.get(id);
     }
 
-    /** From its next start on that server listens for the others elsewhere. */
+    /** Assigns a new Raft port, which the next {@link #startAnother} with this ID uses. */
     void move(String id) throws IOException {
         raftPorts.put(id, Ports.free());
     }
@@ -127,18 +127,18 @@ final class ProcessCluster implements AutoCloseable {
         return data.resolve(id);
     }
 
-    /** Kills it, and counts it among the servers no more. */
+    /** Kills a server and removes it from {@link #servers}. */
     void discard(ServerProcess server) {
         server.kill();
         servers.remove(server.id());
     }
 
-    /** Counts it among the servers no more. */
+    /** Removes a server from {@link #servers} without stopping it. */
     void forget(ServerProcess server) {
         servers.remove(server.id());
     }
 
-    /** Kills it and empties its disk. */
+    /** Kills a server and deletes its data directory. */
     void wipe(ServerProcess server) throws IOException {
         server.kill();
         delete(dataOf(server.id()));
@@ -158,7 +158,11 @@ final class ProcessCluster implements AutoCloseable {
         return String.join(",", peers);
     }
 
-    /** Started and ready, each server with these arguments of {@code balsa server} besides its own. */
+    /**
+     * Starts a cluster and waits until it is ready.
+     *
+     * @param more additional options for {@code balsa server}
+     */
     static ProcessCluster start(String name, int size, String preset, String... more) throws IOException {
         return start(name, size, preset, false, List.of(more));
     }
@@ -173,7 +177,7 @@ final class ProcessCluster implements AutoCloseable {
                 Stream.concat(Stream.of(LocalNode.STEADY), Stream.of(more)).toList());
     }
 
-    /** Like {@link #startSteady}, with a {@link TcpProxy} on the way from each server to each other one. */
+    /** Like {@link #startSteady}, with a {@link TcpProxy} on every link between servers. */
     static ProcessCluster startWithProxies(String name) throws IOException {
         return start(name, 3, "standard", true, List.of(LocalNode.STEADY));
     }
@@ -217,7 +221,7 @@ final class ProcessCluster implements AutoCloseable {
                 .atMost(READY_MAX)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
-                    assertThat(server.isAlive()).as("%s lives", server).isTrue();
+                    assertThat(server.isAlive()).as("%s is running", server).isTrue();
                     return kv.isReady(server.http());
                 });
     }
@@ -238,7 +242,7 @@ final class ProcessCluster implements AutoCloseable {
         return kv;
     }
 
-    /** The server that says of itself that it leads, as soon as one of {@code among} does. */
+    /** Waits until one of the given servers reports the leader role, and returns it. */
     ServerProcess awaitLeader(List<ServerProcess> among) {
         ServerProcess[] found = new ServerProcess[1];
         await("a leader among " + among)
@@ -261,12 +265,12 @@ final class ProcessCluster implements AutoCloseable {
         return awaitLeader(servers());
     }
 
-    /** What {@code from} sends to {@code to} no longer arrives; the answers of its transport do. */
+    /** Blocks traffic from {@code from} to {@code to}. Transport-level replies on that connection still arrive. */
     void cut(ServerProcess from, ServerProcess to) {
         proxy(from, to).cut(TcpProxy.Direction.FORWARD);
     }
 
-    /** Nothing passes between {@code server} and any other one, in either direction. */
+    /** Blocks all traffic between a server and its peers, in both directions. */
     void isolate(ServerProcess server) {
         for (ServerProcess other : othersThan(server)) {
             for (TcpProxy proxy : List.of(proxy(server, other), proxy(other, server))) {
@@ -284,7 +288,7 @@ final class ProcessCluster implements AutoCloseable {
         return Objects.requireNonNull(proxies.get(from.id() + ">" + to.id()), "started without proxies");
     }
 
-    /** Waits until all servers have applied the same revision, without any writer at work; returns it. */
+    /** Waits until all servers have applied the same revision, and returns it. Writes must have stopped. */
     long awaitSameRevision() {
         Map<String, @Nullable String> last = new TreeMap<>();
         await("the same revision everywhere: " + last)

@@ -17,7 +17,7 @@ public final class ServerJvm {
         return command(ClassArchive.options(classPath(false)));
     }
 
-    /** @param options including the class path */
+    /** @param options the JVM options, including the class path */
     static List<String> command(List<String> options) {
         List<String> command = new ArrayList<>(List.of(
                 JAVA,

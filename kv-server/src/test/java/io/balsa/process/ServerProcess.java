@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One server of a {@link ProcessCluster}: its place on disk and on the network, and the process while there is one. */
+/** A server that runs as a child process and can be restarted with the same ports and data directory. */
 public final class ServerProcess {
     private static final long EXIT_SECONDS_MAX = 60;
 
@@ -23,17 +23,17 @@ public final class ServerProcess {
     private @Nullable Process process;
     private @Nullable SlowDisk disk;
 
-    /** @param arguments of {@code balsa server} */
+    /** @param arguments the arguments of {@code balsa server} */
     ServerProcess(String id, int httpPort, List<String> arguments, Path log) {
         this(id, httpPort, java(), arguments, log);
     }
 
     /**
-     * Not started yet.
+     * Configures a server without starting it.
      *
-     * @param java what runs {@code balsa}, without its arguments
-     * @param arguments of {@code balsa server}
-     * @param log where its output is appended
+     * @param java the command that runs {@code balsa}
+     * @param arguments the arguments of {@code balsa server}
+     * @param log the file to which its output is appended
      */
     public ServerProcess(String id, int httpPort, List<String> java, List<String> arguments, Path log) {
         this.id = id;
@@ -49,7 +49,7 @@ public final class ServerProcess {
         return command;
     }
 
-    /** What {@code balsa COMMAND} printed, and how it ended. */
+    /** The exit code and output of a {@code balsa} command. */
     record Run(int exit, String output) {}
 
     static Run balsa(String subcommand, List<String> arguments) throws IOException, InterruptedException {
@@ -60,7 +60,10 @@ public final class ServerProcess {
         return new Run(process.waitFor(), output);
     }
 
-    /** Has {@code shell} find a {@code balsa} of the classes under test, which is written into {@code directory}. */
+    /**
+     * Writes a {@code balsa} launcher for the classes under test into {@code directory}, and adds that to the shell's
+     * PATH.
+     */
     static void giveBalsa(ProcessBuilder shell, Path directory) throws IOException {
         Path script = directory.resolve("balsa");
         Files.writeString(script, "#!/bin/sh\nexec '" + String.join("' '", java()) + "' \"$@\"\n");
@@ -70,12 +73,12 @@ public final class ServerProcess {
         shell.environment().merge("PATH", directory.toString(), (path, first) -> first + File.pathSeparator + path);
     }
 
-    /** What runs the {@code balsa} of the classes under test, without its arguments. */
+    /** Returns the command that runs {@code balsa} from the classes under test. */
     public static List<String> java() {
         return ServerJvm.command();
     }
 
-    /** What it has logged so far. */
+    /** Returns the server's output so far. */
     String logged() throws IOException {
         return Files.readString(log.toPath());
     }
@@ -84,7 +87,7 @@ public final class ServerProcess {
         return id;
     }
 
-    /** Where its HTTP API is. */
+    /** Returns the base URL of the HTTP API. */
     public URI http() {
         return http;
     }
@@ -118,34 +121,34 @@ public final class ServerProcess {
         return process != null && process.isAlive();
     }
 
-    /** Of the process that was started last. */
+    /** Returns the ID of the most recently started process. */
     public long pid() {
         return running().pid();
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL, and waits for the process to exit. */
     public void kill() {
         running().destroyForcibly();
         awaitExit();
     }
 
-    /** SIGKILL, without waiting. */
+    /** Sends SIGKILL without waiting. */
     public void killSoon() {
         running().destroyForcibly();
     }
 
-    /** SIGTERM; returns the exit code. */
+    /** Sends SIGTERM, and returns the exit code. */
     public int terminate() {
         running().destroy();
         return awaitExit();
     }
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP. */
     public void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
     }
@@ -154,9 +157,9 @@ public final class ServerProcess {
         Process ending = running();
         try {
             if (!ending.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-                signal("QUIT"); // What its threads wait for goes to the log.
+                signal("QUIT"); // Writes a thread dump to the log.
                 ending.waitFor(1, TimeUnit.SECONDS);
-                throw new AssertionError(id + " did not end within " + EXIT_SECONDS_MAX + " s; see " + log);
+                throw new AssertionError(id + " did not exit within " + EXIT_SECONDS_MAX + " s; see " + log);
             }
             return ending.exitValue();
         } catch (InterruptedException interrupted) {

@@ -2,7 +2,7 @@ package io.balsa.process;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.faults.Plant;
+import io.balsa.faults.PlantedBug;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Three servers that look as if they were on three machines: each listens for the others at a loopback address of its own. */
+/** Three servers that appear to be on separate hosts, because each uses a different loopback address for Raft. */
 final class SpreadCluster implements AutoCloseable {
     private static final int SIZE = 3;
 
@@ -24,21 +24,21 @@ final class SpreadCluster implements AutoCloseable {
     private final Thread killer = new Thread(this::killAll, "kill-servers");
 
     /**
-     * Not ready yet.
+     * Starts the servers without waiting until they are ready.
      *
-     * @param directory for everything that they write
-     * @param bug null: none
+     * @param directory the parent of their data directories and logs
+     * @param bug the bug to plant, or null
      */
-    SpreadCluster(Path directory, @Nullable Plant bug) throws IOException {
+    SpreadCluster(Path directory, @Nullable PlantedBug bug) throws IOException {
         int raftPort = Ports.free();
         String peers = IntStream.rangeClosed(1, SIZE)
                 .mapToObj(i -> "n" + i + "=127.0.0." + i + ":" + raftPort)
                 .collect(Collectors.joining(","));
-        List<String> java = bug == null ? ServerProcess.java() : planted(bug, directory.resolve("classes"));
+        List<String> java = bug == null ? ServerProcess.java() : commandWithBug(bug, directory.resolve("classes"));
         Runtime.getRuntime().addShutdownHook(killer);
         for (int i = 1; i <= SIZE; i++) {
             int httpPort = Ports.free();
-            List<String> own = List.of(
+            List<String> serverArguments = List.of(
                     "--id=n" + i,
                     "--data-dir=" + directory.resolve("n" + i),
                     "--http=127.0.0.1:" + httpPort,
@@ -46,15 +46,15 @@ final class SpreadCluster implements AutoCloseable {
                     "--peers=" + peers,
                     "--log-map-gb=2",
                     "--state-map-gb=2");
-            arguments.add(own);
-            ServerProcess server = new ServerProcess("n" + i, httpPort, java, own, directory.resolve("n" + i + ".log"));
+            arguments.add(serverArguments);
+            ServerProcess server =
+                    new ServerProcess("n" + i, httpPort, java, serverArguments, directory.resolve("n" + i + ".log"));
             servers.add(server);
             server.start();
         }
     }
 
-    /** What runs the server with the bug. */
-    private static List<String> planted(Plant bug, Path classes) throws IOException {
+    private static List<String> commandWithBug(PlantedBug bug, Path classes) throws IOException {
         List<String> java = new ArrayList<>(ServerProcess.java());
         int classPath = java.indexOf("-cp") + 1;
         bug.compile(java.get(classPath), Files.createDirectories(classes));
@@ -73,7 +73,6 @@ final class SpreadCluster implements AutoCloseable {
         return servers.get(number - 1);
     }
 
-    /** What the server was started with. */
     List<String> arguments(int number) {
         return arguments.get(number - 1);
     }

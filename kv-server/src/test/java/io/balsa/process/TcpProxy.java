@@ -15,12 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Stands between a server that dials and the port of the one that it dials. A cut direction swallows nothing and tells
- * nothing, as a network that drops packets does under TCP: bytes, new connections and even closes wait until it is healed.
- * Thread-safe.
+ * A TCP proxy that simulates partitions and latency. Like TCP over a network that drops packets, a cut direction loses
+ * no data and reports no error: bytes, new connections and closes are delayed until it is healed. Thread-safe.
  */
 public final class TcpProxy implements Closeable {
-    /** Seen from the server that dialled. */
+    /** The direction of traffic; {@code FORWARD} is from the connecting side to the target. */
     public enum Direction {
         FORWARD,
         BACK
@@ -58,28 +57,28 @@ public final class TcpProxy implements Closeable {
         cut.add(direction);
     }
 
-    /** Both directions flow again, what waited first. */
+    /** Unblocks both directions, delivering the delayed data first. */
     public synchronized void heal() {
         cut.clear();
         notifyAll();
     }
 
-    /** How often something has waited for a cut direction: the proof that a cut was felt. */
+    /** Returns how often a cut has blocked traffic, so that a test can verify that the cut had an effect. */
     public synchronized long heldBack() {
         return heldBack;
     }
 
-    /** How often something came later for {@link #delay}. */
+    /** Returns the number of chunks that {@link #delay} has delayed. */
     public synchronized long delayed() {
         return delayed;
     }
 
-    /** What comes from now on is passed on that much later. */
+    /** Delays all further data by this time. */
     public synchronized void delay(long millis) {
         delayMillis = millis;
     }
 
-    /** Closes every connection through here; the next one is accepted. */
+    /** Closes all current connections, but keeps accepting new ones. */
     synchronized void closeConnections() {
         for (Socket socket : open) {
             closeQuietly(socket);
@@ -106,27 +105,27 @@ public final class TcpProxy implements Closeable {
     private void accept() {
         while (true) {
             try {
-                Socket dialler = listening.accept();
-                remember(dialler);
+                Socket client = listening.accept();
+                remember(client);
                 awaitOpen(Direction.FORWARD);
-                connect(dialler);
+                connect(client);
             } catch (IOException ended) {
                 return;
             }
         }
     }
 
-    private void connect(Socket dialler) {
+    private void connect(Socket client) {
         Socket target = new Socket();
         remember(target);
         try {
             target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort.getAsInt()), 1000);
-            dialler.setTcpNoDelay(true);
+            client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
-            spawn("forward", () -> pump(dialler, target, Direction.FORWARD));
-            spawn("back", () -> pump(target, dialler, Direction.BACK));
+            spawn("forward", () -> pump(client, target, Direction.FORWARD));
+            spawn("back", () -> pump(target, client, Direction.BACK));
         } catch (IOException refused) {
-            forget(dialler);
+            forget(client);
             forget(target);
         }
     }
@@ -142,12 +141,12 @@ public final class TcpProxy implements Closeable {
                 out.write(chunk, 0, count);
             }
         } catch (IOException broken) {
-            // As if it had ended: both ends learn it below.
+            // Treated as the end of the stream: both sockets are closed below.
         }
         try {
             awaitOpen(direction);
         } catch (IOException proxyClosed) {
-            // Then there is nothing to wait for.
+            // Close the sockets immediately.
         }
         forget(from);
         forget(to);
@@ -197,7 +196,7 @@ public final class TcpProxy implements Closeable {
         try {
             closeable.close();
         } catch (IOException ignored) {
-            // It is gone either way.
+            // The socket is no longer used.
         }
     }
 }

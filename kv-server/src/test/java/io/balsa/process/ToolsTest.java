@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
-import io.balsa.faults.Plant;
+import io.balsa.faults.PlantedBug;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -223,7 +223,7 @@ final class ToolsTest {
     void verifyDetectsServersThatServeReadsWithoutAQuorum() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");
-        try (SpreadCluster planted = new SpreadCluster(own, Plant.LOCAL_READS).awaitReady()) {
+        try (SpreadCluster planted = new SpreadCluster(own, PlantedBug.LOCAL_READS).awaitReady()) {
             List<String> arguments = List.of(
                     "--endpoints",
                     planted.endpoints(),

@@ -20,17 +20,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that create keys as fast as they are answered, each key once and with a value of its own, at every server in turn;
- * and the record of what each answer proved.
+ * Threads that create unique keys as fast as possible, rotating through the servers, and record each write's outcome.
  */
 final class Writers implements AutoCloseable {
     static final String PREFIX = "load/";
 
-    /** After an answer that the write was not taken: short beside an election, and no spin beside a server that starts. */
-    private static final long REFUSED_PAUSE_NANOS = 5_000_000;
+    /** The initial pause after a rejected write. It avoids spinning, but is short compared with an election. */
+    private static final long BACKOFF_NANOS = 5_000_000;
 
-    /** The pause doubles up to this while one server keeps refusing: it is starting, and needs the processor. */
-    private static final long REFUSED_PAUSE_NANOS_MAX = 160_000_000;
+    /** The pause doubles up to this limit while a server keeps rejecting writes, which leaves it CPU time to start. */
+    private static final long BACKOFF_NANOS_MAX = 160_000_000;
 
     private final KvHttp kv;
     private final List<URI> servers;
@@ -65,10 +64,9 @@ final class Writers implements AutoCloseable {
             long[] pauses = new long[servers.size()];
             for (int i = first; !stopped; i++) {
                 int server = i % servers.size();
-                boolean refused = write(servers.get(server)) == KvHttp.Outcome.NOT_APPLIED;
-                pauses[server] = refused
-                        ? Math.min(Math.max(REFUSED_PAUSE_NANOS, 2 * pauses[server]), REFUSED_PAUSE_NANOS_MAX)
-                        : 0;
+                boolean rejected = write(servers.get(server)) == KvHttp.Outcome.NOT_APPLIED;
+                pauses[server] =
+                        rejected ? Math.min(Math.max(BACKOFF_NANOS, 2 * pauses[server]), BACKOFF_NANOS_MAX) : 0;
                 pause(pauses[server]);
             }
         } catch (RuntimeException | Error broken) {
@@ -78,8 +76,8 @@ final class Writers implements AutoCloseable {
 
     /** Ends early once the test waits for writes, so that the fault that follows meets the full load. */
     private void pause(long nanos) {
-        for (long paused = 0; paused < nanos && (paused == 0 || !awaited); paused += REFUSED_PAUSE_NANOS) {
-            LockSupport.parkNanos(REFUSED_PAUSE_NANOS);
+        for (long paused = 0; paused < nanos && (paused == 0 || !awaited); paused += BACKOFF_NANOS) {
+            LockSupport.parkNanos(BACKOFF_NANOS);
         }
     }
 
@@ -102,7 +100,7 @@ final class Writers implements AutoCloseable {
         return outcome;
     }
 
-    /** Waits until that many more writes were acknowledged. */
+    /** Waits until {@code more} additional writes are acknowledged. */
     void awaitApplied(int more) {
         int target = applied.size() + more;
         awaited = true;
@@ -116,13 +114,13 @@ final class Writers implements AutoCloseable {
         awaited = false;
     }
 
-    /** From now on {@link #awaitFirstAppliedSinceMark} looks for a write that begins later than this. */
+    /** Sets the start time for {@link #awaitFirstAppliedSinceMark}. */
     void mark() {
         firstAppliedNanos.set(0);
         markNanos.set(System.nanoTime());
     }
 
-    /** Milliseconds from {@link #mark} to the first acknowledgement of a write that began after it. */
+    /** Returns the milliseconds from {@link #mark} to the first acknowledgement of a write that began after it. */
     double awaitFirstAppliedSinceMark() {
         await("an acknowledged write")
                 .atMost(Duration.ofSeconds(30))
@@ -144,7 +142,7 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    /** Stops the load and waits for the answers that are still due. */
+    /** Stops the load, and waits for the requests in flight. */
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
@@ -154,8 +152,8 @@ final class Writers implements AutoCloseable {
     }
 
     /**
-     * Holds the servers to the record: what was acknowledged is there, once and right; what was refused is not; what is
-     * unknown is absent or right; and all servers hold the same. Call after {@link #stop}.
+     * Checks that all servers have the same data: acknowledged writes were applied exactly once, rejected ones never,
+     * and those with an unknown outcome at most once. Call it after {@link #stop}.
      */
     void verify(ProcessCluster cluster) throws IOException, InterruptedException {
         cluster.awaitSameRevision();
@@ -174,22 +172,24 @@ final class Writers implements AutoCloseable {
     private void verify(Map<String, KvHttp.Item> content) {
         Map<String, String> lost = new TreeMap<>(applied);
         lost.keySet().removeAll(content.keySet());
-        assertThat(lost).as("acknowledged and lost").isEmpty();
+        assertThat(lost).as("acknowledged writes that were lost").isEmpty();
         int found = 0;
         Set<String> values = new HashSet<>();
         for (Map.Entry<String, KvHttp.Item> entry : content.entrySet()) {
             String key = entry.getKey();
             KvHttp.Item item = entry.getValue();
             String expected = applied.containsKey(key) ? applied.get(key) : unknown.get(key);
-            assertThat(notApplied).as("refused and yet there").doesNotContainKey(key);
+            assertThat(notApplied)
+                    .as("rejected writes, which must not be applied")
+                    .doesNotContainKey(key);
             assertThat(item.value()).as("the value of %s", key).isEqualTo(expected);
             assertThat(item.version()).as("the version of %s", key).isEqualTo(1);
             assertThat(values.add(item.value()))
-                    .as("%s is there once", item.value())
+                    .as("%s is unique", item.value())
                     .isTrue();
             found += unknown.containsKey(key) ? 1 : 0;
         }
-        System.out.println("writes: " + applied.size() + " acknowledged, " + notApplied.size() + " refused, "
+        System.out.println("writes: " + applied.size() + " acknowledged, " + notApplied.size() + " rejected, "
                 + unknown.size() + " unknown of which " + found + " were applied");
     }
 

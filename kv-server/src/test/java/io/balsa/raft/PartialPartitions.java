@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import java.util.SplittableRandom;
 
-/** Clusters in which some links are cut, each direction by itself. */
+/** Checks leader election under partial and one-way partitions. */
 public final class PartialPartitions {
     private static final int SETTLE_TICKS = 10 * TestCluster.CONFIG.electionTicksMax();
     private static final int STABLE_TICKS = 5 * TestCluster.CONFIG.electionTicksMax();
@@ -10,11 +10,11 @@ public final class PartialPartitions {
     private PartialPartitions() {}
 
     /**
-     * Cuts links under a healthy cluster. If some server hears a majority and is heard by it, one must lead from ten
-     * election timeouts later on and commit, else AssertionError.
+     * Cuts links in a healthy cluster. If any server still has two-way links to a majority, requires a stable leader
+     * that can commit within ten election timeouts.
      *
-     * @param graph bit {@code (from - 1) * size + to - 1} is set where the link works
-     * @return whether there was anything to demand
+     * @param graph has bit {@code (from - 1) * size + to - 1} set for each working link
+     * @return false if no server reaches a majority, so that nothing was checked
      */
     public static boolean check(long graph, int size, int oldLeader, long seed) {
         TestCluster cluster = new TestCluster(
@@ -22,21 +22,21 @@ public final class PartialPartitions {
         cluster.elect(oldLeader);
         cluster.propose(oldLeader, "before");
         cluster.settle();
-        cluster.run(2 * TestCluster.CONFIG.heartbeatTicks()); // Everyone knows of it, and nobody is behind.
+        cluster.run(2 * TestCluster.CONFIG.heartbeatTicks()); // Let all followers catch up.
         for (int from = 1; from <= size; from++) {
             for (int to = 1; to <= size; to++) {
-                if (!works(graph, size, from, to)) {
+                if (!isConnected(graph, size, from, to)) {
                     cluster.cut(from, to);
                 }
             }
         }
         cluster.run(SETTLE_TICKS);
-        if (!someoneReachesAMajority(graph, size)) {
+        if (!hasConnectedMajority(graph, size)) {
             return false;
         }
-        String story =
+        String description =
                 "graph " + Long.toBinaryString(graph) + " of " + size + ", old leader n" + oldLeader + ", seed " + seed;
-        demand(!cluster.leaders().isEmpty(), story, "nobody leads");
+        require(!cluster.leaders().isEmpty(), description, "no leader was elected");
         int leader = cluster.leaders().get(0);
         for (int other : cluster.leaders()) {
             leader = cluster.raft(other).currentTerm() > cluster.raft(leader).currentTerm() ? other : leader;
@@ -45,27 +45,27 @@ public final class PartialPartitions {
         cluster.propose(leader, "after");
         long index = cluster.raft(leader).lastLog().index();
         cluster.run(STABLE_TICKS);
-        demand(cluster.raft(leader).commitIndex() >= index, story, "the leader does not commit");
-        demand(cluster.raft(leader).isLeader(), story, "the leader does not stay");
-        demand(cluster.raft(leader).currentTerm() == term, story, "the leader had to be elected again");
+        require(cluster.raft(leader).commitIndex() >= index, description, "the leader does not commit");
+        require(cluster.raft(leader).isLeader(), description, "the leader stepped down");
+        require(cluster.raft(leader).currentTerm() == term, description, "the leader had to be elected again");
         return true;
     }
 
-    private static void demand(boolean holds, String story, String otherwise) {
+    private static void require(boolean holds, String description, String message) {
         if (!holds) {
-            throw new AssertionError("PartialPartition: " + otherwise + ": " + story);
+            throw new AssertionError("PartialPartition: " + message + ": " + description);
         }
     }
 
-    private static boolean works(long graph, int size, int from, int to) {
+    private static boolean isConnected(long graph, int size, int from, int to) {
         return from == to || ((graph >> ((from - 1) * size + (to - 1))) & 1) == 1;
     }
 
-    private static boolean someoneReachesAMajority(long graph, int size) {
+    private static boolean hasConnectedMajority(long graph, int size) {
         for (int server = 1; server <= size; server++) {
             int reached = 0;
             for (int other = 1; other <= size; other++) {
-                if (works(graph, size, server, other) && works(graph, size, other, server)) {
+                if (isConnected(graph, size, server, other) && isConnected(graph, size, other, server)) {
                     reached++;
                 }
             }
@@ -76,9 +76,9 @@ public final class PartialPartitions {
         return false;
     }
 
-    /** Every one of the 64 graphs of three servers, under each old leader; returns in how many there was a demand. */
+    /** Checks all 64 graphs with each initial leader, and returns the number of cases that required a leader. */
     public static int checkAllOfThree() {
-        int demanded = 0;
+        int checked = 0;
         for (int links = 0; links < 64; links++) {
             long graph = 0;
             int link = 0;
@@ -90,28 +90,27 @@ public final class PartialPartitions {
                 }
             }
             for (int oldLeader = 1; oldLeader <= 3; oldLeader++) {
-                demanded += check(graph, 3, oldLeader, links) ? 1 : 0;
+                checked += check(graph, 3, oldLeader, links) ? 1 : 0;
             }
         }
-        return demanded;
+        return checked;
     }
 
-    /** Both of the others; for the zoo of planted bugs. */
+    /** Checks both cluster sizes. The planted-bug tests call this by reflection. */
     public static int check(int samples) {
         return checkAllOfThree() + checkSomeOfFive(samples, 1);
     }
 
-    /** So many random graphs of five servers. */
     public static int checkSomeOfFive(int samples, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        int demanded = 0;
+        int checked = 0;
         for (int sample = 0; sample < samples; sample++) {
             long graph = random.nextLong();
             if (random.nextBoolean()) {
-                graph |= random.nextLong(); // Three links of four work.
+                graph |= random.nextLong(); // Three quarters of the links work.
             }
-            demanded += check(graph, 5, random.nextInt(1, 6), sample) ? 1 : 0;
+            checked += check(graph, 5, random.nextInt(1, 6), sample) ? 1 : 0;
         }
-        return demanded;
+        return checked;
     }
 }

@@ -7,33 +7,33 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Runs a story of commands against a {@link TestCluster} and writes down what the servers do. A line that begins with
- * {@code >} is a command, one with {@code #} a remark; all others are what happened, and are written anew at each run.
+ * Runs a script of commands against a {@link TestCluster} and records what the servers do. A line that begins with
+ * {@code >} is a command, one with {@code #} a comment; all others are output, which each run regenerates.
  *
  * <pre>
- *   > cluster 3            a cluster of three, all of them followers in term 0; "cluster 3 5" has two more servers, no members
- *   > form 1               server 1 of a "cluster 0 3" learns that all three of them are here
- *   > cluster 3 leases     a cluster of three that takes part in reads by lease
- *   > cluster 3 patient    one whose followers wait from 15 ticks on, 50 at most, as what they have seen of their leader tells them
+ *   > cluster 3            a cluster of three, all of them followers in term 0; "cluster 3 5" adds two non-members
+ *   > form 1               server 1 of a "cluster 0 3" bootstraps a membership of all three
+ *   > cluster 3 leases     a cluster of three with read leases
+ *   > cluster 3 patient    a cluster of three with an adaptive election timeout of 15 to 50 ticks
  *   > history 1 6 1 1 4    server 1 is in term 6 and holds entries of the terms 1, 1, 4
- *   > tick 1 10            server 1's clock goes on by ten ticks
- *   > pause 1 10           server 1 stands still for ten ticks of its clock
- *   > elect 1              server 1 times out and everything arrives at once; messages are not shown
- *   > propose 1 x          a client gives command x to server 1
+ *   > tick 1 10            server 1's clock advances by ten ticks
+ *   > pause 1 10           server 1 is paused for ten ticks of its clock
+ *   > elect 1              server 1 times out and all messages are delivered without being shown
+ *   > propose 1 x          a client proposes command x to server 1
  *   > read 2               a client asks server 2 for a linearizable read
- *   > lease 1              may server 1 serve a read by lease?
+ *   > lease 1              shows whether server 1 may serve a lease read
  *   > transfer 1 2         server 1 is asked to hand over to server 2; "transfer 1" lets it choose
- *   > add 1 4              server 1 is asked to take in server 4 as a learner; "add 1 4 joining" as one to be promoted
- *   > promote 1 4          server 1 is asked to make it a voter; "remove 1 4" to let it go; "remove 1 4 at 7" at revision 7 only
+ *   > add 1 4              server 1 is asked to add server 4 as a learner; "add 1 4 joining" as one to be promoted
+ *   > promote 1 4          server 1 is asked to make it a voter; "remove 1 4" to remove it; "remove 1 4 at 7" at revision 7 only
  *   > close 2 1            server 2 sees its connection from server 1 closed
- *   > compact 1 5          server 1's log is cut up to entry 5, as its state holds it
- *   > crash 1              server 1 ends; "restart 1" starts it from its disk, "wipe 1" on an empty one
- *   > deliver              what is in flight arrives; "deliver 1->2" only on that link
- *   > settle               everything arrives, and all that follows from it
- *   > drop                 what is in flight is lost; "drop 1->2" only on that link
- *   > hold 1->2            what is in flight on that link is delayed; "release" delivers all that is
- *   > cut 1->2             the link loses everything from now on; "isolate 1" all links of server 1; "heal" mends all
- *   > run 30               every clock goes on by 30 ticks, and everything arrives at once; messages are not shown
+ *   > compact 1 5          server 1's log is compacted up to entry 5
+ *   > crash 1              server 1 crashes; "restart 1" starts it from its disk, "wipe 1" on an empty one
+ *   > deliver              delivers the messages in flight; "deliver 1->2" only on that link
+ *   > settle               delivers messages until none is in flight
+ *   > drop                 drops the messages in flight; "drop 1->2" only on that link
+ *   > hold 1->2            delays the messages in flight on that link; "release" delivers them
+ *   > cut 1->2             the link loses everything from now on; "isolate 1" all links of server 1; "heal" restores all
+ *   > run 30               every clock advances by 30 ticks, and all messages are delivered without being shown
  *   > show                 each server's role, term, log and commit index
  * </pre>
  *
@@ -47,7 +47,7 @@ public final class RaftScript implements TestCluster.Watcher {
 
     private RaftScript() {}
 
-    /** The script with what happens now in place of what happened then. */
+    /** Runs a script, and returns it with the recorded output replaced by the actual output. */
     public static List<String> run(List<String> script) {
         RaftScript run = new RaftScript();
         for (String line : script) {
@@ -71,8 +71,8 @@ public final class RaftScript implements TestCluster.Watcher {
                         this,
                         TestCluster.InOrder::new);
             case "add" -> {
-                Member.Role standing = List.of(words).contains("joining") ? Member.Role.JOINING : Member.Role.LEARNER;
-                change(words, new MembershipChange.Add(TestCluster.learner(number(words, 2), standing)));
+                Member.Role role = List.of(words).contains("joining") ? Member.Role.JOINING : Member.Role.LEARNER;
+                change(words, new MembershipChange.Add(TestCluster.learner(number(words, 2), role)));
             }
             case "remove" -> change(words, new MembershipChange.Remove(new NodeId(number(words, 2))));
             case "promote" -> change(words, new MembershipChange.Promote(new NodeId(number(words, 2))));
@@ -85,7 +85,7 @@ public final class RaftScript implements TestCluster.Watcher {
                 cluster.elect(number(words, 1));
                 quiet = false;
             }
-            case "propose" -> happened(String.valueOf(cluster.propose(number(words, 1), words[2])));
+            case "propose" -> print(String.valueOf(cluster.propose(number(words, 1), words[2])));
             case "read" -> cluster.readIndex(number(words, 1));
             case "lease" -> lease(number(words, 1));
             case "transfer" -> transfer(words);
@@ -129,7 +129,7 @@ public final class RaftScript implements TestCluster.Watcher {
 
     private void lease(int server) {
         long readIndex = cluster.raft(server).readLeases().readIndex();
-        happened("n" + server
+        print("n" + server
                 + (readIndex < 0 ? " has no lease" : " may read by lease what is applied up to " + readIndex));
     }
 
@@ -148,7 +148,7 @@ public final class RaftScript implements TestCluster.Watcher {
     private void transfer(String... words) {
         NodeId target = words.length > 2 ? new NodeId(number(words, 2)) : null;
         boolean begun = cluster.raft(number(words, 1)).transferLeadership(target);
-        happened(begun ? "the transfer begins" : "there is nobody to hand over to, or nothing");
+        print(begun ? "the transfer begins" : "there is nobody to hand over to, or nothing");
         cluster.turn(number(words, 1));
     }
 
@@ -156,7 +156,7 @@ public final class RaftScript implements TestCluster.Watcher {
         int at = words.length - 2;
         long revision = words[at].equals("at") ? number(words, at + 1) : MembershipChange.ANY_REVISION;
         Proposal proposal = cluster.change(number(words, 1), change, revision);
-        happened(
+        print(
                 proposal instanceof Proposal.Rejected rejected
                         ? rejected.reason() + ": " + rejected.detail()
                         : String.valueOf(proposal));
@@ -190,7 +190,7 @@ public final class RaftScript implements TestCluster.Watcher {
                 log.append(' ').append(text(entry));
             }
             Membership members = raft.membership();
-            happened(server.id + (server.down ? " is down" : " is " + raft.role() + " in term " + raft.currentTerm())
+            print(server.id + (server.down ? " is down" : " is " + raft.role() + " in term " + raft.currentTerm())
                     + ", commit " + raft.commitIndex() + ", log" + (log.isEmpty() ? " empty" : log)
                     + (members.revision() == 0 && !members.isEmpty() ? "" : ", members " + text(members)));
         }
@@ -205,14 +205,14 @@ public final class RaftScript implements TestCluster.Watcher {
         return text.append('}').toString();
     }
 
-    private void happened(String what) {
+    private void print(String what) {
         output.add("    " + what);
     }
 
     @Override
     public void sent(Envelope envelope) {
         if (!quiet) {
-            happened(envelope.from() + " -> " + envelope.to() + "  " + text(envelope.message()));
+            print(envelope.from() + " -> " + envelope.to() + "  " + text(envelope.message()));
         }
     }
 
@@ -223,7 +223,7 @@ public final class RaftScript implements TestCluster.Watcher {
                     transition.leader() == null || transition.leader().equals(server)
                             ? ""
                             : " of " + transition.leader();
-            happened(server + " is " + transition.role() + following + " in term " + transition.term() + ": "
+            print(server + " is " + transition.role() + following + " in term " + transition.term() + ": "
                     + transition.trigger());
         }
     }
@@ -231,18 +231,18 @@ public final class RaftScript implements TestCluster.Watcher {
     @Override
     public void applied(NodeId server, LogEntry entry) {
         if (!quiet) {
-            happened(server + " applies " + text(entry));
+            print(server + " applies " + text(entry));
         }
     }
 
     @Override
     public void installed(NodeId server, EntryId lastIncluded) {
-        happened(server + " installs a snapshot up to " + lastIncluded);
+        print(server + " installs a snapshot up to " + lastIncluded);
     }
 
     @Override
     public void confirmed(NodeId server, Ready.ReadState read) {
-        happened(server + " may serve read " + read.id() + " once it has applied " + read.readIndex());
+        print(server + " may serve read " + read.id() + " once it has applied " + read.readIndex());
     }
 
     private static String text(LogEntry entry) {
@@ -264,10 +264,10 @@ public final class RaftScript implements TestCluster.Watcher {
                     + m.round();
         }
         if (message instanceof Message.AppendEntriesReply m) {
-            String answer = m.success()
+            String result = m.success()
                     ? "has up to " + m.matchIndex()
                     : "refuses " + m.rejectedIndex() + ", may agree up to " + m.hint();
-            return "AppendEntriesReply term " + m.term() + ": " + answer + ", round " + m.round()
+            return "AppendEntriesReply term " + m.term() + ": " + result + ", round " + m.round()
                     + (m.leaseGrantNanos() > 0 ? ", bound for " + m.leaseGrantNanos() / 1_000_000 + " ms" : "");
         }
         if (message instanceof Message.InstallSnapshot m) {
@@ -276,9 +276,9 @@ public final class RaftScript implements TestCluster.Watcher {
                     + (m.offset() + m.data().remaining()) + (m.done() ? ", the last" : "");
         }
         if (message instanceof Message.InstallSnapshotReply m) {
-            String answer = m.matchIndex() > 0 ? "has up to " + m.matchIndex() : "has stored " + m.offset();
+            String result = m.matchIndex() > 0 ? "has up to " + m.matchIndex() : "has stored " + m.offset();
             return "InstallSnapshotReply term " + m.term() + ", transfer " + m.transfer() + ": "
-                    + (m.accepted() ? answer : "begin anew");
+                    + (m.accepted() ? result : "begin anew");
         }
         if (message instanceof Message.RequestVote m) {
             return "RequestVote term " + m.term() + ", log ends at " + m.lastLog()

@@ -12,21 +12,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few cores, driven by hand through their public methods: nothing ticks, and no message arrives, unless the test says
- * so. After each input a server does all that follows from it, as its loop would.
+ * A cluster of {@link Raft} instances in which the test controls every tick and message delivery. After each input, a
+ * server processes all resulting work, as its loop would.
  */
 final class TestCluster {
     static final RaftConfig CONFIG = RaftConfig.ofTicks(10, 20, 3);
 
-    /** Followers wait as long as what they have seen of their leader tells them, as by default in production. */
+    /** Adapts the election timeout to the observed heartbeats, like the production default. */
     static final RaftConfig PATIENT = RaftConfig.ofTicks(15, 50, 100, 5);
 
     static final long TICK_NANOS = 10_000_000;
 
-    /** Every server pledges the shortest election timeout. */
+    /** Enables read leases that are granted for the minimum election timeout. */
     static final RaftConfig WITH_LEASES = CONFIG.with(new ReadLeaseConfig(10 * TICK_NANOS, 0, 20));
 
-    /** One core with its disk. */
     static final class Server {
         final NodeId id;
         TestLog disk;
@@ -34,13 +33,13 @@ final class TestCluster {
         final List<LogEntry> applied = new ArrayList<>();
         final List<Ready.ReadState> reads = new ArrayList<>();
         final List<Transition> transitions = new ArrayList<>();
-        /** Transfers that it reads for others: how many chunks so far. */
+        /** The number of chunks read so far for each outgoing snapshot. */
         final TreeMap<SnapshotTransferId, Integer> reading = new TreeMap<>();
 
         long appliedIndex;
         long clockNanos;
 
-        /** Not 0: its state is not what the log makes of it. */
+        /** Added to the state hash. A non-zero value simulates divergence. */
         long wrongBy;
 
         Raft raft;
@@ -53,7 +52,7 @@ final class TestCluster {
         }
     }
 
-    /** Server 1 waits as short as it may, and each server a tick longer than the one before it. */
+    /** Gives server 1 the shortest election timeout, and each further server one more tick. */
     record InOrder(int id) implements RandomGenerator {
         @Override
         public long nextLong() {
@@ -71,7 +70,7 @@ final class TestCluster {
         }
     }
 
-    /** Sees what servers do. */
+    /** Receives the servers' events. */
     interface Watcher {
         default void sent(Envelope envelope) {}
 
@@ -84,7 +83,7 @@ final class TestCluster {
         default void confirmed(NodeId server, Ready.ReadState read) {}
     }
 
-    private static final Watcher NOBODY = new Watcher() {};
+    private static final Watcher NO_WATCHER = new Watcher() {};
 
     private final Membership membership;
     private final RaftConfig config;
@@ -100,15 +99,15 @@ final class TestCluster {
     }
 
     TestCluster(int size, RaftConfig config) {
-        this(size, config, NOBODY, InOrder::new);
+        this(size, config, NO_WATCHER, InOrder::new);
     }
 
-    /** @param random each server's source of timeouts */
+    /** @param random creates each server's generator for election timeouts */
     TestCluster(int size, RaftConfig config, Watcher watcher, IntFunction<RandomGenerator> random) {
         this(size, size, config, watcher, random);
     }
 
-    /** @param voters how many of the servers the cluster begins with; the others wait to be taken in */
+    /** @param voters the number of initial members; the other servers wait to be added */
     TestCluster(int voters, int size, RaftConfig config, Watcher watcher, IntFunction<RandomGenerator> random) {
         this.config = config;
         this.watcher = watcher;
@@ -127,15 +126,15 @@ final class TestCluster {
 
     private Server start(NodeId id) {
         TestLog disk = new TestLog();
-        return new Server(id, disk, core(id, "", disk, 0));
+        return new Server(id, disk, newRaft(id, "", disk, 0));
     }
 
-    private Raft core(NodeId id, String directoryId, TestLog disk, long formerPledgeNanos) {
+    private Raft newRaft(NodeId id, String directoryId, TestLog disk, long formerGrantNanos) {
         RandomGenerator random = randoms.get(id.value());
         if (random == null) {
             throw new AssertionError("no server " + id);
         }
-        // A wiped server, too, waits until it is told: it has forgotten that the cluster knew it.
+        // A wiped server starts without a membership, like a new one.
         Membership first = membership.containsDisk(id, directoryId) ? membership : Membership.NONE;
         ReadLeaseConfig readLeases = config.readLeases();
         return new Raft(
@@ -143,7 +142,7 @@ final class TestCluster {
                 directoryId,
                 first,
                 config.with(new ReadLeaseConfig(
-                        readLeases.leaseGrantNanos(), formerPledgeNanos, readLeases.clockDriftPercent())),
+                        readLeases.leaseGrantNanos(), formerGrantNanos, readLeases.clockDriftPercent())),
                 random,
                 disk.hardState(),
                 disk,
@@ -166,7 +165,7 @@ final class TestCluster {
         return List.copyOf(servers.values());
     }
 
-    /** Gives a server, before anything has happened, a log and a term as if it had a history. */
+    /** Sets a server's initial term, and a log with one entry for each of the {@code terms}. */
     void haveHistory(int id, long currentTerm, long... terms) {
         Server server = server(id);
         List<LogEntry> entries = new ArrayList<>();
@@ -174,21 +173,18 @@ final class TestCluster {
             entries.add(new LogEntry(i + 1, terms[i], command("t" + terms[i])));
         }
         server.disk.write(new HardState(currentTerm, null), entries);
-        server.raft = core(server.id, server.directoryId, server.disk, 0);
+        server.raft = newRaft(server.id, server.directoryId, server.disk, 0);
     }
 
     static ByteBuffer command(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)).asReadOnlyBuffer();
     }
 
-    /** The terms of a log's entries. */
     static List<Long> terms(TestLog log) {
         return log.entries().stream().map(LogEntry::term).toList();
     }
 
-    // Inputs.
-
-    /** It learns that all servers are here. */
+    /** Bootstraps a server with a membership of all servers. */
     void form(int id) {
         raft(id).initializeMembership(Membership.of(
                 List.copyOf(servers().stream().map(server -> server.id).toList())));
@@ -203,7 +199,7 @@ final class TestCluster {
         }
     }
 
-    /** Its clock goes on, and it does nothing. */
+    /** Advances a server's clock without ticking it. */
     void pause(int id, int ticks) {
         Server server = server(id);
         server.clockNanos += ticks * TICK_NANOS;
@@ -222,12 +218,12 @@ final class TestCluster {
         return proposal;
     }
 
-    /** A learner on this cluster's terms, for {@link MembershipChange.Add}. */
-    static Member learner(int id, Member.Role standing) {
-        return new Member(new NodeId(id), standing, "", "");
+    /** Creates a member for {@link MembershipChange.Add}, with an empty directory ID and address. */
+    static Member learner(int id, Member.Role role) {
+        return new Member(new NodeId(id), role, "", "");
     }
 
-    /** The id under which the answer comes. */
+    /** Requests a read index, and returns the request's ID. */
     long readIndex(int id) {
         long read = nextReadId++;
         raft(id).readIndex(read);
@@ -235,13 +231,13 @@ final class TestCluster {
         return read;
     }
 
-    /** A message out of nowhere. */
+    /** Delivers a message that the test has constructed. */
     void step(int from, int to, Message message) {
         raft(to).step(new Envelope(new NodeId(from), new NodeId(to), message));
         turn(to);
     }
 
-    /** Ends it; what it had in memory is gone. */
+    /** Stops a server. {@link #restart} keeps only what is on its disk. */
     void crash(int id) {
         server(id).down = true;
     }
@@ -252,20 +248,20 @@ final class TestCluster {
         server.applied.clear();
         server.reading.clear();
         server.appliedIndex = server.disk.lastCompacted().index();
-        server.raft = core(
+        server.raft = newRaft(
                 server.id, server.directoryId, server.disk, config.readLeases().leaseGrantNanos());
         pause(id, 0);
         turn(id);
     }
 
-    /** Starts it on an empty disk. */
+    /** Restarts a server with an empty disk. */
     void wipe(int id, String directoryId) {
         server(id).disk = new TestLog();
         server(id).directoryId = directoryId;
         restart(id);
     }
 
-    /** Does what follows, until nothing follows any more. */
+    /** Processes the server's {@link Ready} batches until it has no more work. */
     void turn(int id) {
         Server server = server(id);
         boolean worked;
@@ -282,22 +278,22 @@ final class TestCluster {
             server.appliedIndex += ready.committed().size();
             ready.committed()
                     .forEach(entry -> server.raft.digests().applied(entry.index(), hash(server, entry.index())));
-            ready.snapshotTasks().forEach(task -> work(server, task));
-            worked = !ready.snapshotTasks().isEmpty(); // What came of it is an input.
+            ready.snapshotTasks().forEach(task -> runSnapshotTask(server, task));
+            worked = !ready.snapshotTasks().isEmpty(); // Task results can create more work.
             ready.transitions().forEach(transition -> watcher.became(server.id, transition));
             ready.committed().forEach(entry -> watcher.applied(server.id, entry));
             ready.reads().forEach(read -> watcher.confirmed(server.id, read));
         } while (worked || server.raft.hasReady(true));
     }
 
-    /** Of the state behind an entry. */
+    /** Returns the fake state hash at a log index. */
     private static long hash(Server server, long index) {
         return 31 * index + server.wrongBy;
     }
 
-    // Snapshots: what a state holds up to entry 7 is the text "all up to 7", in chunks of four bytes.
+    // The snapshot at index 7 is the text "all up to 7", sent in chunks of four bytes.
 
-    /** Lets a server's log go up to this entry, as its state holds it. */
+    /** Compacts a server's log up to and including this index. */
     void compact(int id, long index) {
         server(id).disk.cutThrough(index);
     }
@@ -312,7 +308,7 @@ final class TestCluster {
         }
     }
 
-    private static void work(Server server, SnapshotTask task) {
+    private static void runSnapshotTask(Server server, SnapshotTask task) {
         if (task instanceof SnapshotTask.Read read) {
             int chunk = server.reading.merge(read.transfer(), 1, Integer::sum) - 1;
             byte[] all = ("all up to " + server.appliedIndex).getBytes(StandardCharsets.UTF_8);
@@ -330,8 +326,6 @@ final class TestCluster {
                     .stored(chunk.transferId(), chunk.offset() + chunk.data().remaining(), chunk.done());
         }
     }
-
-    // The network.
 
     private void send(List<Envelope> envelopes) {
         for (Envelope envelope : envelopes) {
@@ -363,14 +357,13 @@ final class TestCluster {
         }
     }
 
-    /** Loses those in flight that match. */
-    void drop(Predicate<Envelope> which) {
-        inFlight.removeIf(which);
+    void drop(Predicate<Envelope> filter) {
+        inFlight.removeIf(filter);
     }
 
-    /** Takes those in flight that match, to be delivered later or never. */
-    List<Envelope> take(Predicate<Envelope> which) {
-        List<Envelope> taken = inFlight.stream().filter(which).toList();
+    /** Removes and returns the matching messages in flight, so that the test can deliver them later. */
+    List<Envelope> take(Predicate<Envelope> filter) {
+        List<Envelope> taken = inFlight.stream().filter(filter).toList();
         inFlight.removeAll(taken);
         return taken;
     }
@@ -385,24 +378,22 @@ final class TestCluster {
         }
     }
 
-    /** Delivers what is in flight now and matches; what follows from it stays in flight. */
-    void deliver(Predicate<Envelope> which) {
-        deliver(take(which));
+    /** Delivers the matching messages in flight. The messages that they cause stay in flight. */
+    void deliver(Predicate<Envelope> filter) {
+        deliver(take(filter));
     }
 
-    /** Delivers everything, and everything that follows from it. */
+    /** Delivers messages until none is in flight. */
     void settle() {
         for (int round = 0; !inFlight.isEmpty(); round++) {
             if (round > 10_000) {
-                throw new AssertionError("messages without end: " + inFlight);
+                throw new AssertionError("the messages do not settle: " + inFlight);
             }
             deliver(envelope -> true);
         }
     }
 
-    // Stories that many tests begin with.
-
-    /** Lets {@code id} time out and win, its messages arriving at once. */
+    /** Makes a server time out and win the election. */
     void elect(int id) {
         tick(id, config.electionTicksMax());
         settle();
@@ -411,7 +402,7 @@ final class TestCluster {
         }
     }
 
-    /** Ticks every server that runs and delivers everything, {@code times} times. */
+    /** Runs {@code times} rounds, each of which ticks all running servers and delivers all messages. */
     void run(int times) {
         for (int i = 0; i < times; i++) {
             for (Server server : servers.values()) {
@@ -423,7 +414,7 @@ final class TestCluster {
         }
     }
 
-    /** The servers that believe to lead, in order. */
+    /** Returns the running servers in the leader role, ordered by ID. */
     List<Integer> leaders() {
         return servers.values().stream()
                 .filter(server -> !server.down && server.raft.isLeader())

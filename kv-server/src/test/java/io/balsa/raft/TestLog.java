@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one server of a {@link TestCluster} has on disk. */
+/** The in-memory log and hard state of a server in a {@link TestCluster}. */
 final class TestLog implements StoredLog {
     private final List<LogEntry> log = new ArrayList<>();
-    private EntryId anchor = EntryId.NONE;
+    private EntryId lastCompacted = EntryId.NONE;
     private HardState hardState = HardState.INITIAL;
 
     HardState hardState() {
@@ -19,7 +19,7 @@ final class TestLog implements StoredLog {
             hardState = changed;
         }
         if (!entries.isEmpty()) {
-            log.subList(at(entries.get(0).index()), log.size()).clear();
+            log.subList(offsetOf(entries.get(0).index()), log.size()).clear();
             log.addAll(entries);
         }
     }
@@ -28,41 +28,40 @@ final class TestLog implements StoredLog {
         return List.copyOf(log);
     }
 
-    /** Lets go of the entries up to this one. */
     void cutThrough(long index) {
-        anchor = log.get(at(index)).id();
+        lastCompacted = log.get(offsetOf(index)).id();
         log.removeIf(entry -> entry.index() <= index);
     }
 
-    void reset(EntryId newAnchor) {
+    void reset(EntryId lastIncluded) {
         log.clear();
-        anchor = newAnchor;
+        lastCompacted = lastIncluded;
     }
 
-    private int at(long index) {
-        return (int) (index - anchor.index() - 1);
+    private int offsetOf(long index) {
+        return (int) (index - lastCompacted.index() - 1);
     }
 
     @Override
     public EntryId lastCompacted() {
-        return anchor;
+        return lastCompacted;
     }
 
     @Override
     public EntryId last() {
-        return log.isEmpty() ? anchor : log.get(log.size() - 1).id();
+        return log.isEmpty() ? lastCompacted : log.get(log.size() - 1).id();
     }
 
     @Override
     public long termAt(long index) {
-        return log.get(at(index)).term();
+        return log.get(offsetOf(index)).term();
     }
 
     @Override
     public List<LogEntry> read(long firstIndex, long lastIndex, long bytesMax) {
         List<LogEntry> read = new ArrayList<>();
         long bytes = 0;
-        for (LogEntry entry : log.subList(at(firstIndex), at(lastIndex) + 1)) {
+        for (LogEntry entry : log.subList(offsetOf(firstIndex), offsetOf(lastIndex) + 1)) {
             bytes += entry.sizeBytes();
             if (!read.isEmpty() && bytes > bytesMax) {
                 break;

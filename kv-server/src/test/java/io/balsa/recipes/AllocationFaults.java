@@ -25,7 +25,7 @@ public final class AllocationFaults {
     final Set<String> reached = ConcurrentHashMap.newKeySet();
 
     private final String failing;
-    private final Duration shortage;
+    private final Duration failureDuration;
     private volatile boolean hasFailed;
     private long failedAtNanos;
 
@@ -33,11 +33,11 @@ public final class AllocationFaults {
      * Plans a fault.
      *
      * @param failing the step that fails when it is first reached; empty for none
-     * @param shortage how long all other steps then fail too
+     * @param failureDuration how long all other steps then fail too
      */
-    AllocationFaults(String failing, Duration shortage) {
+    AllocationFaults(String failing, Duration failureDuration) {
         this.failing = failing;
-        this.shortage = shortage;
+        this.failureDuration = failureDuration;
     }
 
     /** Loads a class of this package so that it uses the instrumented client. */
@@ -65,8 +65,8 @@ public final class AllocationFaults {
     private synchronized boolean fails(String step) {
         reached.add(step);
         boolean isFirst = !hasFailed && step.equals(failing);
-        boolean isShort = hasFailed && System.nanoTime() - failedAtNanos < shortage.toNanos();
-        if ((!isFirst && !isShort) || isInitializingClass()) {
+        boolean isStillFailing = hasFailed && System.nanoTime() - failedAtNanos < failureDuration.toNanos();
+        if ((!isFirst && !isStillFailing) || isInitializingClass()) {
             return false;
         }
         if (isFirst) {
@@ -133,7 +133,7 @@ public final class AllocationFaults {
             this.method = method;
         }
 
-        /** After the instruction, because stack map frames refer to its position. */
+        /** Inserts the call after the instruction, because stack map frames refer to its position. */
         @Override
         public void visitTypeInsn(int opcode, String type) {
             super.visitTypeInsn(opcode, type);
@@ -142,7 +142,7 @@ public final class AllocationFaults {
             }
         }
 
-        /** Lambdas that capture values. */
+        /** Instruments capturing lambdas, which also allocate. */
         @Override
         public void visitInvokeDynamicInsn(String name, String type, Handle bootstrap, Object... arguments) {
             if (!type.startsWith("()")) {

@@ -31,7 +31,7 @@ final class Caller {
     /** Longer than any test, so that expiry cannot hide a leak. */
     static final Duration LONG_TTL = Duration.ofHours(1);
 
-    private static final CallOption PATIENT = CallOption.deadline(RecipeServer.LONG);
+    private static final CallOption LONG_DEADLINE = CallOption.deadline(RecipeServer.LONG);
 
     final Recipe recipe;
     final String name;
@@ -106,13 +106,13 @@ final class Caller {
     }
 
     private String lease(BalsaClient client, Duration wait, Duration ttl) {
-        try (Lease lease = client.lease(ttl, PATIENT)) {
+        try (Lease lease = client.lease(ttl, LONG_DEADLINE)) {
             leaseId.set(lease.id());
-            client.put(name, "up", CallOption.lease(lease), PATIENT);
+            client.put(name, "up", CallOption.lease(lease), LONG_DEADLINE);
             var unused = lease.lost().thenAccept(why -> event.complete("lost: " + why));
             String result = awaitEvent(wait, () -> {});
             if (result.equals(OK)) {
-                client.put(name, "still up", CallOption.lease(lease), CallOption.exactlyOnce(), PATIENT);
+                client.put(name, "still up", CallOption.lease(lease), CallOption.exactlyOnce(), LONG_DEADLINE);
             }
             return result;
         }
@@ -142,7 +142,7 @@ final class Caller {
     }
 
     private String cache(BalsaClient client, Duration wait) throws InterruptedException {
-        try (CachedPrefix cache = client.cached(name, PATIENT)) {
+        try (CachedPrefix cache = client.cached(name, LONG_DEADLINE)) {
             isSetUp = true;
             for (long seen = cache.revision(); cache.get(name).isEmpty(); seen = cache.revision()) {
                 if (!cache.await(seen + 1, wait)) {
@@ -153,7 +153,9 @@ final class Caller {
         }
     }
 
-    /** For recipes that work in the background. After an interrupt they are closed with the flag set. */
+    /**
+     * Waits for a recipe that runs in the background. Keeps the interrupt flag, so that closing is tested with it set.
+     */
     private String awaitEvent(Duration wait, Runnable poll) {
         isSetUp = true;
         while (!wait.isZero()) {
@@ -178,7 +180,7 @@ final class Caller {
         Objects.requireNonNull(thread).interrupt();
     }
 
-    /** Does what the caller waits for. */
+    /** Unblocks the caller, for example by releasing the lock that it waits for. */
     void letProceed() {
         switch (recipe) {
             case LOCK, ELECTION, SEMAPHORE -> removeObstacle();

@@ -39,7 +39,7 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
 
     private static final Duration TTL = Duration.ofSeconds(6);
     private static final Duration DEADLINE = Duration.ofSeconds(5);
-    private static final CallOption PATIENT = CallOption.deadline(TIME_MAX);
+    private static final CallOption LONG_DEADLINE = CallOption.deadline(TIME_MAX);
 
     private final String recipe;
     private final String name;
@@ -189,7 +189,7 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
 
     private void cache(BalsaClient client) {
         peer.put(name + "/old");
-        try (CachedPrefix cache = client.cached(name + "/", PATIENT)) {
+        try (CachedPrefix cache = client.cached(name + "/", LONG_DEADLINE)) {
             peer.put(name + "/new");
             await("the cache has both keys", () -> cache.snapshot().size() == 2);
         }
@@ -200,12 +200,12 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
             CompletableFuture<String> listener = lease.lost().thenApply(why -> why);
             awaitRenewal(lease);
             peer.revoke(lease.id());
-            await("the listener is told", listener::isDone);
-            await("the observer is told", () -> observedLosses.get() > 0);
+            await("the listener is notified", listener::isDone);
+            await("the observer is notified", () -> observedLosses.get() > 0);
         }
     }
 
-    /** A lease that is neither renewed nor reported as lost fails later, when its listener is not told. */
+    /** Waits until a renewal is due. If the renewal task has died, the later check of the loss listener fails. */
     private static void awaitRenewal(Lease lease) {
         long end = System.nanoTime() + TTL.toNanos() / 3;
         await(

@@ -4,7 +4,10 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import java.time.Duration;
 
-/** The other party of a {@link RecipeLifeCycle}. Its methods name no class of the client, of which that has its own copy. */
+/**
+ * The other party of a {@link RecipeLifeCycle}. Its methods expose no client types, because the caller uses another
+ * class loader.
+ */
 public final class RecipePeer {
     private static final Duration LONG = RecipeLifeCycle.TIME_MAX;
 

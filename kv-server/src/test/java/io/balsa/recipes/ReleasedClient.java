@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The Java client of release 3fc103a, in a class loader of its own. */
+/** The Java client of release 3fc103a, in a separate class loader. */
 final class ReleasedClient implements AutoCloseable {
     private static final Path JARS = Path.of("../kv-client/src/released");
     private static final String PACKAGE = "io.balsa.client.";

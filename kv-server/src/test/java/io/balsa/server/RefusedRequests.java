@@ -3,7 +3,9 @@ package io.balsa.server;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** Requests that a server of one refuses, whatever is drawn: most are malformed, some ask for what does not hold. */
+/**
+ * Generates random HTTP requests that a server must reject. Most are malformed, and some have a failing precondition.
+ */
 final class RefusedRequests {
     private static final String HOST = "Host: h\r\n";
     private static final String TXN =
@@ -27,9 +29,9 @@ final class RefusedRequests {
             case 4 -> put("/v1/kv/a", "If-None-Match: *\r\n", text(50));
             case 5 -> put("/v1/kv/a", "If-Fence: job=" + (1 + random.nextInt(1_000)) + "\r\n", text(50));
             case 6 -> put("/v1/kv/a?" + text(5) + "=1", "", text(50));
-            case 7 -> post("/v1/txn", cut(TXN));
-            case 8 -> post("/v1/batch", cut(BATCH));
-            case 9 -> post("/v1/locks/job", cut(LOCK));
+            case 7 -> post("/v1/txn", truncated(TXN));
+            case 8 -> post("/v1/batch", truncated(BATCH));
+            case 9 -> post("/v1/locks/job", truncated(LOCK));
             case 10 -> "DELETE /v1/leases/" + (1 + random.nextInt(1_000)) + " HTTP/1.1\r\n" + HOST + "\r\n";
             case 11 -> put("/v1/kv/a", "X: " + "x".repeat(17_000) + "\r\n", "x");
             case 12 ->
@@ -55,12 +57,11 @@ final class RefusedRequests {
         return "POST " + target + " HTTP/1.1\r\n" + HOST + "Content-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
-    /** Without its end it is no JSON. */
-    private String cut(String json) {
+    private String truncated(String json) {
         return json.substring(0, random.nextInt(json.length()));
     }
 
-    /** One to {@code charsMax} letters that are no hexadecimal digits. */
+    /** Returns 1 to {@code charsMax} random letters, none of which is a hexadecimal digit. */
     private String text(int charsMax) {
         return random.ints(1 + random.nextInt(charsMax), 'g', 'z')
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

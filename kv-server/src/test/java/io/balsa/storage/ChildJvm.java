@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A test's second process, for what would end the first one: a kill, or damage that crashes the JVM. */
+/** Starts a child JVM for tests that kill or crash the process. */
 public final class ChildJvm {
     private ChildJvm() {}
 
-    /** Starts {@code main} with this JVM's class path; its errors go where the test's go. */
+    /** Starts {@code main} with this JVM's class path, and discards its standard error. */
     public static Process start(Class<?> main, List<String> args) throws IOException {
         return start(List.of(), main, args);
     }
 
-    /** The same, as a child of a command that ends with the command to run. */
+    /** Starts {@code main} under a wrapper command, such as {@code strace} or {@code env}. */
     public static Process start(List<String> prefix, Class<?> main, List<String> args) throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of(

@@ -23,9 +23,9 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /**
- * Changes an environment by LMDB alone, in transactions of many shapes, some of which no server makes: values that grow and shrink
- * within one, trees that become empty and fill again, readers that keep freed pages. After each, the scrub must find exactly what was
- * written.
+ * Runs random LMDB transactions, and checks after each that the scrub finds exactly the written records. It includes
+ * patterns that the server never produces: values resized within a transaction, emptied trees, and readers that pin
+ * freed pages.
  */
 final class LmdbChanges implements AutoCloseable {
     private static final long MAP_BYTES = 1L << 30;
@@ -40,7 +40,7 @@ final class LmdbChanges implements AutoCloseable {
     private Dbi<ByteBuffer> dbi;
     private @Nullable Txn<ByteBuffer> reader;
 
-    /** What there is: the size of each key's value, all of whose bytes are its size's last. */
+    /** The expected value size of each key. Every byte of a value equals the low byte of its size. */
     private Map<ByteBuffer, Integer> sizes = new HashMap<>();
 
     LmdbChanges(Path directory, TreeWalk.Order order, long seed) {
@@ -65,7 +65,7 @@ final class LmdbChanges implements AutoCloseable {
         return env.stat().pageSize;
     }
 
-    /** Makes so many transactions, and checks the file after each. */
+    /** Runs this many transactions, and checks the file after each. */
     void run(int transactions) throws IOException {
         for (int i = 0; i < transactions; i++) {
             Map<ByteBuffer, Integer> before = new HashMap<>(sizes);
@@ -74,7 +74,7 @@ final class LmdbChanges implements AutoCloseable {
                     change(txn);
                 }
                 if (random.nextInt(10) == 0) {
-                    changeWithin(txn);
+                    changeInNestedTransaction(txn);
                 }
                 if (random.nextInt(20) == 0) {
                     txn.abort();
@@ -84,7 +84,7 @@ final class LmdbChanges implements AutoCloseable {
                 }
             }
             check(directory.resolve("data.mdb"), sizes);
-            changeReader();
+            toggleReader();
             copy();
             if (random.nextInt(50) == 0) {
                 close();
@@ -94,8 +94,7 @@ final class LmdbChanges implements AutoCloseable {
         }
     }
 
-    /** By a transaction inside the other, which may be undone alone. */
-    private void changeWithin(Txn<ByteBuffer> txn) {
+    private void changeInNestedTransaction(Txn<ByteBuffer> txn) {
         Map<ByteBuffer, Integer> before = new HashMap<>(sizes);
         try (Txn<ByteBuffer> inner = env.txn(txn)) {
             change(inner);
@@ -143,7 +142,7 @@ final class LmdbChanges implements AutoCloseable {
         return value;
     }
 
-    /** Mostly small, often about what has pages of its own, at times large. */
+    /** Returns a value size: usually small, sometimes near the overflow page threshold, and sometimes several pages. */
     private int size() {
         return switch (random.nextInt(20)) {
             case 0 -> random.nextInt(8 * pageBytes());
@@ -167,7 +166,7 @@ final class LmdbChanges implements AutoCloseable {
             for (int i = 0; found && i < count; i++) {
                 sizes.remove(copyOf(cursor.key()));
                 cursor.delete();
-                found = cursor.next(); // The one after it.
+                found = cursor.next();
             }
         }
     }
@@ -183,7 +182,7 @@ final class LmdbChanges implements AutoCloseable {
         sizes.clear();
     }
 
-    /** Valid until the next one. */
+    /** Returns the key in a shared buffer, which the next call overwrites. */
     private ByteBuffer keyOf(int number) {
         if (order == TreeWalk.Order.INTEGERS) {
             return key.clear().putLong(number).flip();
@@ -196,8 +195,8 @@ final class LmdbChanges implements AutoCloseable {
         return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     }
 
-    /** One that stays open keeps LMDB from using again what is freed meanwhile. */
-    private void changeReader() {
+    /** Occasionally opens or closes a read transaction, which prevents the reuse of freed pages. */
+    private void toggleReader() {
         if (reader != null && random.nextInt(10) == 0) {
             reader.close();
             reader = null;
@@ -206,7 +205,7 @@ final class LmdbChanges implements AutoCloseable {
         }
     }
 
-    /** LMDB's two ways to copy a file: all of it, or only what is in use. */
+    /** Occasionally checks a copy made by LMDB, with or without compaction. */
     private void copy() throws IOException {
         if (random.nextInt(20) == 0) {
             Path copy = Files.createDirectories(directory.resolve("copy"));
@@ -217,13 +216,13 @@ final class LmdbChanges implements AutoCloseable {
         }
     }
 
-    /** What LMDB copies while somebody goes on writing: the meta pages first, then the others as they have become. */
+    /** Checks the equivalent of a copy made during writes, which has old meta pages and newer data pages. */
     void checkACopyMadeMeanwhile(int transactions) throws IOException {
         Path file = directory.resolve("data.mdb");
         if (reader != null) {
             reader.close();
         }
-        reader = env.txnRead(); // As the copying has.
+        reader = env.txnRead(); // LMDB's copy also holds a read transaction.
         Map<ByteBuffer, Integer> copied = new HashMap<>(sizes);
         byte[] metaPages = Arrays.copyOf(Files.readAllBytes(file), 2 * pageBytes());
         for (int i = 0; i < transactions; i++) {
@@ -244,7 +243,8 @@ final class LmdbChanges implements AutoCloseable {
         Scrub.scrub(file, order, (found, value) -> {
             Integer size = left.remove(copyOf(found));
             if (size == null || !value.equals(ByteBuffer.wrap(valueOf(size)))) {
-                throw new AssertionError("what is read in " + value.remaining() + " bytes was written in " + size);
+                throw new AssertionError(
+                        "read an unexpected value of " + value.remaining() + " bytes; the written size was " + size);
             }
         });
         if (!left.isEmpty()) {

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.lmdbjava.Env;
 
-/** A page of the files that LMDB makes on this system: 4 KiB on most. */
+/** LMDB's page size on this system, usually 4 KiB. */
 public final class LmdbPage {
     public static final int BYTES = bytes();
 

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Runs a program whose LMDB takes the system's pages for larger ones: 16 KiB on a Raspberry Pi 5 and on Apple's machines, 64 KiB on
- * some ARM and POWER servers. A few lines of C, loaded before LMDB, answer for the system.
+ * Runs a program with a preloaded C library that reports a different page size to LMDB. Real systems use 16 KiB
+ * (Raspberry Pi 5, Apple silicon) and 64 KiB (some ARM and POWER servers).
  */
 final class OtherPages {
     private final Path library;
 
-    /** Compiles the lines into {@code directory}; skips the test where nothing can. */
+    /** Compiles the library into {@code directory}, or skips the test if that fails. */
     OtherPages(Path directory) throws IOException, InterruptedException {
         library = directory.resolve("page-size.so");
         Path source = directory.resolve("page-size.c");
@@ -42,7 +42,7 @@ final class OtherPages {
         }
     }
 
-    /** Runs {@code main} to its end; returns what it printed, by lines. */
+    /** Runs {@code main} to completion, and returns its output lines. */
     List<String> run(int pageBytes, Class<?> main, List<String> args) throws IOException, InterruptedException {
         Process child = ChildJvm.start(List.of("env", "LD_PRELOAD=" + library, "PAGE_BYTES=" + pageBytes), main, args);
         try (BufferedReader lines = ChildJvm.lines(child)) {

@@ -11,19 +11,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a program asks of the system, as {@code strace} sees it. Without that the test is skipped. */
+/** Records a program's system calls with {@code strace}, or skips the test if that is unavailable. */
 final class Strace {
     private Strace() {}
 
     /**
-     * Runs {@code main} to its end.
+     * Runs {@code main} to completion, and returns the system calls of one thread in order.
      *
-     * @param traces a directory, which is made
-     * @param calls by name, with commas; {@code write} is among them
-     * @param word that one thread prints
-     * @return the calls of that thread, in order
+     * @param traces the directory to create for the trace files
+     * @param calls the comma-separated system calls to trace, including {@code write}
+     * @param marker the text that the thread of interest prints
      */
-    static List<String> of(Path traces, String calls, Class<?> main, List<String> args, String word) throws Exception {
+    static List<String> of(Path traces, String calls, Class<?> main, List<String> args, String marker)
+            throws Exception {
         assumeTrue(canTrace(), "strace is not installed, or may not trace: WHICH WRITES ARE FLUSHED IS NOT CHECKED");
         Files.createDirectories(traces);
         Process child = ChildJvm.start(
@@ -43,7 +43,7 @@ final class Strace {
             lines.lines().forEach(line -> {});
         }
         assertThat(child.waitFor()).isZero();
-        return linesWith(word, traces);
+        return linesWith(marker, traces);
     }
 
     private static boolean canTrace() throws InterruptedException {
@@ -57,16 +57,16 @@ final class Strace {
         }
     }
 
-    /** Each thread has a file of its own. */
-    private static List<String> linesWith(String word, Path traces) throws IOException {
+    /** Returns the per-thread trace file that contains the marker. */
+    private static List<String> linesWith(String marker, Path traces) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(traces)) {
             for (Path file : files) {
                 List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
-                if (lines.stream().anyMatch(line -> line.contains('"' + word + '"'))) {
+                if (lines.stream().anyMatch(line -> line.contains('"' + marker + '"'))) {
                     return lines;
                 }
             }
         }
-        throw new AssertionError("no thread of " + traces + " wrote '" + word + "'");
+        throw new AssertionError("no thread of " + traces + " wrote '" + marker + "'");
     }
 }

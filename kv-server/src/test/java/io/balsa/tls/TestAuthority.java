@@ -35,7 +35,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/** An authority that issues whatever certificates a test needs, also those that no real one would. */
+/** A certificate authority for tests, which can also issue invalid certificates. */
 public final class TestAuthority {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -75,7 +75,7 @@ public final class TestAuthority {
         }
     }
 
-    /** For the next days. */
+    /** Issues an EC certificate that is valid for nine days. */
     public Issued issue(String commonName, String... hosts) {
         return issue("EC", Instant.now().minusSeconds(60), Instant.now().plus(Duration.ofDays(9)), commonName, hosts);
     }
@@ -85,7 +85,7 @@ public final class TestAuthority {
         return new Issued(sign(commonName, own, from, to, false, List.of(hosts)), own.getPrivate(), this);
     }
 
-    /** Good for clients only. */
+    /** Issues a certificate whose extended key usage allows only client authentication. */
     public Issued issueToClient(String commonName) {
         KeyPair own = keys("EC", 256);
         Instant now = Instant.now();
@@ -99,12 +99,12 @@ public final class TestAuthority {
         return pem("CERTIFICATE", encoded(certificate));
     }
 
-    /** For a client that trusts this authority; {@code own}: what it shows, null: nothing. */
+    /** Returns a client context that trusts this CA, and presents {@code own} unless it is null. */
     public SSLContext client(@Nullable Issued own) {
         return client(certificate, own);
     }
 
-    /** For a client that trusts the authority whose certificate is in that file, and shows nothing. */
+    /** Returns a client context that trusts the CA certificate in this file, and presents no certificate. */
     public static SSLContext clientTrusting(Path authority) throws IOException {
         try (InputStream file = Files.newInputStream(authority)) {
             return client(
@@ -121,13 +121,13 @@ public final class TestAuthority {
             trusted.setCertificateEntry("ca", authority);
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(trusted);
-            KeyStore shown = KeyStore.getInstance("PKCS12");
-            shown.load(null, null);
+            KeyStore keyStore = KeyStore.getInstance("PKCS12");
+            keyStore.load(null, null);
             if (own != null) {
-                shown.setKeyEntry("own", own.key(), new char[0], new X509Certificate[] {own.certificate()});
+                keyStore.setKeyEntry("own", own.key(), new char[0], new X509Certificate[] {own.certificate()});
             }
             KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-            keys.init(shown, new char[0]);
+            keys.init(keyStore, new char[0]);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
@@ -156,7 +156,7 @@ public final class TestAuthority {
     private X509Certificate sign(
             String subject, KeyPair subjectKeys, Instant from, Instant to, boolean authority, List<String> hosts) {
         byte[] constraints = extension(19, element(0x30, authority ? new byte[] {1, 1, (byte) 0xff} : new byte[0]));
-        byte[] names = join(hosts.stream().map(TestAuthority::alternative).toArray(byte[][]::new));
+        byte[] names = join(hosts.stream().map(TestAuthority::subjectAltName).toArray(byte[][]::new));
         return sign(
                 subject,
                 subjectKeys,
@@ -188,7 +188,7 @@ public final class TestAuthority {
         }
     }
 
-    private static byte[] alternative(String host) {
+    private static byte[] subjectAltName(String host) {
         try {
             return Character.isDigit(host.charAt(0))
                     ? element(ADDRESS, InetAddress.getByName(host).getAddress())
@@ -202,12 +202,12 @@ public final class TestAuthority {
         return element(0x17, TIME.format(time).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** @param number the last part of its identifier, 2.5.29.… */
+    /** Encodes the X.509 extension with the OID 2.5.29.{@code number}. */
     private static byte[] extension(int number, byte[] value) {
         return element(0x30, new byte[] {6, 3, 85, 29, (byte) number}, element(4, value));
     }
 
-    /** One element of DER. */
+    /** Encodes a DER element. */
     static byte[] element(int tag, byte[]... content) {
         byte[] all = join(content);
         byte[] length = BigInteger.valueOf(all.length).toByteArray();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Draws messages of every kind, with the extremes of every field now and then. */
+/** Generates random Raft messages of every type, often with extreme field values. */
 final class RandomMessages {
     static final int KINDS = 12;
 
@@ -86,8 +86,8 @@ final class RandomMessages {
     private ByteBuffer membership() {
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= random.nextInt(6); id++) {
-            Member.Role standing = random.nextBoolean() ? Member.Role.VOTER : Member.Role.JOINING;
-            members.add(new Member(new NodeId(id), standing, Long.toHexString(number()), "höst:" + id));
+            Member.Role role = random.nextBoolean() ? Member.Role.VOTER : Member.Role.JOINING;
+            members.add(new Member(new NodeId(id), role, Long.toHexString(number()), "höst:" + id));
         }
         return MembershipCodec.encode(new Membership(0, "cluster", members));
     }

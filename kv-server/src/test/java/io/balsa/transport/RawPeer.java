@@ -12,7 +12,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** A peer made of one plain socket, for tests of what a well-behaved server would never do. */
+/** A peer on a raw socket, for testing protocol violations. */
 final class RawPeer implements Closeable {
     private final Socket socket;
     private final DataInputStream in;
@@ -45,7 +45,7 @@ final class RawPeer implements Closeable {
         send(bytes(out -> MessageCodec.encode(envelope, out)));
     }
 
-    /** From version byte to the end. */
+    /** Reads a frame, and returns it without its length and checksum. */
     ByteBuffer readFrame() throws IOException {
         int length = in.readInt();
         in.readInt();
@@ -56,7 +56,7 @@ final class RawPeer implements Closeable {
         return Hello.decode(readFrame());
     }
 
-    /** Waits until the other end has closed; false when it sent something instead. */
+    /** Returns true when the other side closes the connection, or false if it sends data or the read times out. */
     boolean readsEnd() {
         try {
             return in.read() < 0;
@@ -65,7 +65,7 @@ final class RawPeer implements Closeable {
         }
     }
 
-    /** As a process that is killed while data is unread: RST instead of FIN. */
+    /** Closes with RST instead of FIN, like a process that is killed with unread data. */
     void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();

@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** What may arrive at the port for other servers, and is refused there. None of it names an address, so nobody is dialled back. */
+/** Generates input that the Raft port must reject. It advertises no address, so the server never connects back. */
 public final class Strangers {
     private final NodeId server;
     private final String clusterId;
@@ -19,7 +19,7 @@ public final class Strangers {
         this.random = random;
     }
 
-    /** All that one connection sends before it waits to be closed. */
+    /** Returns the bytes to send on one connection, which the server must then close. */
     public byte[] next() {
         return switch (random.nextInt(7)) {
             case 0 -> garbage(1 + random.nextInt(100));
@@ -45,7 +45,7 @@ public final class Strangers {
         return frame;
     }
 
-    /** Of a right length, with a right checksum, and of a kind that there is not. */
+    /** Returns a frame with a valid length and checksum, but an unknown type. */
     private static byte[] frame(Consumer<ByteBuf> body) {
         return bytes(out -> {
             int start = Frame.begin(out, (byte) 99);
@@ -58,7 +58,7 @@ public final class Strangers {
         out.writeBytes(garbage(length));
     }
 
-    /** Its first byte makes a length that no frame has. */
+    /** Returns random bytes that start with an invalid frame length. */
     private byte[] garbage(int length) {
         byte[] bytes = new byte[Math.max(4, length)];
         random.nextBytes(bytes);

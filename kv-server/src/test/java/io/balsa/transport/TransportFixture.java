@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.slf4j.LoggerFactory;
 
-/** Transports of several servers on the loopback, what came out of them, and what they logged. */
+/** A base class for tests that run several transports on loopback, and capture their messages and logs. */
 abstract class TransportFixture {
     static final NodeId N1 = new NodeId(1);
     static final NodeId N2 = new NodeId(2);
@@ -44,14 +44,14 @@ abstract class TransportFixture {
     final List<Server> servers = new ArrayList<>();
     final LogLines logLines = new LogLines();
 
-    /** What servers that are made from now on know. */
+    /** The command version of servers created after it is set. */
     int commandVersion = 1;
 
-    /** Of servers that are made from now on; null: plain text. */
+    /** The TLS settings of servers created after it is set, or null for plaintext. */
     @Nullable
     TlsPort tls;
 
-    /** A transport and what came out of it. */
+    /** A transport that records the messages and events that it delivers. */
     final class Server implements LocalServer {
         final NodeId id;
         final TcpTransport transport;
@@ -61,16 +61,16 @@ abstract class TransportFixture {
         final int port;
 
         volatile @Nullable SpaceAlarm shortage;
-        volatile UnaryOperator<byte[]> answers = question -> question;
+        volatile UnaryOperator<byte[]> answers = request -> request;
 
         Server(NodeId id, String clusterId) throws IOException {
             this(id, clusterId, Objects.requireNonNull(addresses.get(id)), addresses);
         }
 
-        /** @param told where the others are, as this one is told at its start */
-        Server(NodeId id, String clusterId, HostAndPort address, SortedMap<NodeId, HostAndPort> told)
+        /** @param peerAddresses the peer addresses that the server is configured with */
+        Server(NodeId id, String clusterId, HostAndPort address, SortedMap<NodeId, HostAndPort> peerAddresses)
                 throws IOException {
-            this(id, clusterId, "data-" + id, address.toString(), address, told, transport -> {});
+            this(id, clusterId, "data-" + id, address.toString(), address, peerAddresses, transport -> {});
         }
 
         /** @param prepare runs before the transport starts */
@@ -80,12 +80,20 @@ abstract class TransportFixture {
                 String directory,
                 String advertised,
                 HostAndPort address,
-                SortedMap<NodeId, HostAndPort> told,
+                SortedMap<NodeId, HostAndPort> peerAddresses,
                 Consumer<TcpTransport> prepare)
                 throws IOException {
             this.id = id;
             TransportConfig config = new TransportConfig(
-                    id, clusterId, directory, advertised, "http://" + id, address, told, Map.of(), commandVersion);
+                    id,
+                    clusterId,
+                    directory,
+                    advertised,
+                    "http://" + id,
+                    address,
+                    peerAddresses,
+                    Map.of(),
+                    commandVersion);
             transport = new TcpTransport(vertx, config, this, tls);
             prepare.accept(transport);
             servers.add(this);
@@ -103,8 +111,8 @@ abstract class TransportFixture {
         }
 
         @Override
-        public void onHandshake(PeerInfo greeting) {
-            met.add(greeting);
+        public void onHandshake(PeerInfo peer) {
+            met.add(peer);
         }
 
         @Override
@@ -118,15 +126,15 @@ abstract class TransportFixture {
         }
 
         @Override
-        public byte[] handleRequest(byte[] question) {
-            return answers.apply(question);
+        public byte[] handleRequest(byte[] request) {
+            return answers.apply(request);
         }
 
         void send(NodeId to, long term) {
             send(List.of(new Envelope(id, to, new Message.TimeoutNow(term))));
         }
 
-        /** On its thread; returns when that has been done. */
+        /** Sends messages on the transport's thread, and waits for that call to return. */
         void send(List<Envelope> turn) {
             CompletableFuture.runAsync(() -> transport.send(turn), transport.thread())
                     .join();
@@ -163,7 +171,7 @@ abstract class TransportFixture {
     }
 
     @BeforeEach
-    void drawAddresses() throws IOException {
+    void setUpTransports() throws IOException {
         addresses.put(N1, freeAddress());
         addresses.put(N2, freeAddress());
         logLines.start();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 
-/** Runs worlds for the tests; what fails names the algorithm, the scenario and the seed, with which the command repeats it. */
+/** Runs election simulations for tests. Failure messages include the command-line options that reproduce the run. */
 final class Worlds {
     private static final int SEEDS = 25;
 
@@ -24,7 +24,7 @@ final class Worlds {
         return recording;
     }
 
-    /** Of the messages before one leader was obeyed again. */
+    /** Returns the labels of the messages sent before the cluster agreed on a leader again. */
     static List<String> labels(Recording recording) {
         return recording.arrows().stream()
                 .filter(arrow -> arrow.sentMicros() <= recording.recoveredMicros())

@@ -48,13 +48,14 @@ final class FullHeapApplication {
         properties.addAll(List.of("balsa.election.name=heap", "balsa.election.ttl=9s"));
         Instance instance = new Instance(properties, new Job());
         Held held = instance.nextEvent(LeadershipGainedEvent.class).held();
-        // A class whose initialization runs out of memory is unusable for good, so a renewal must have run.
+        // Wait for a renewal to load its classes: a class whose initialization runs out of memory is permanently
+        // unusable.
         long renewed = System.nanoTime() + held.remaining().plusSeconds(1).toNanos();
         Instance.eventually(
                 () -> working && System.nanoTime() + held.remaining().toNanos() - renewed > 0);
 
         long start = System.nanoTime();
-        Thread.sleep(1); // Links the call while there is memory.
+        Thread.sleep(1); // Link the call while memory is still available.
         while (working && System.nanoTime() - start < WAIT_NANOS) {
             fillHeap();
             Thread.sleep(100);

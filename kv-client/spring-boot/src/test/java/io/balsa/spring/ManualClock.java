@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** A clock that stands still until a test sets it. Each instance has its own, so they can disagree. */
+/** A clock that changes only when a test sets it. Each application instance has its own, so they can disagree. */
 final class ManualClock extends Clock {
     private volatile Instant now;
 

@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A server that has the key {@code k}, and writes down the trace of whoever asks. */
+/** A fake server that has the key {@code k}, rejects writes, and records each request's {@code traceparent} header. */
 final class OneKey implements AutoCloseable {
     private static final String FOUND =
             "{\"key\":\"k\",\"value\":\"v\",\"encoding\":\"utf8\",\"version\":1,\"createRevision\":1,\"modRevision\":1}";
-    private static final String MISSING =
+    private static final String PRECONDITION_FAILED =
             "{\"status\":412,\"code\":\"precondition_failed\",\"detail\":\"why\",\"retryable\":false,\"outcome\":\"not_applied\"}";
 
     final List<String> traces = new CopyOnWriteArrayList<>();
@@ -24,10 +24,10 @@ final class OneKey implements AutoCloseable {
             String trace = exchange.getRequestHeaders().getFirst("traceparent");
             traces.add(trace == null ? "none" : trace);
             boolean reads = exchange.getRequestMethod().equals("GET");
-            byte[] answer = (reads ? FOUND : MISSING).getBytes(StandardCharsets.UTF_8);
+            byte[] response = (reads ? FOUND : PRECONDITION_FAILED).getBytes(StandardCharsets.UTF_8);
             exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(reads ? 200 : 412, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(reads ? 200 : 412, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
         server.start();

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** The applications that {@link HostProcessIsolationIT} runs, each in a new JVM. */
 final class GuestProgram {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private GuestProgram() {}
 
@@ -54,7 +54,7 @@ final class GuestProgram {
     }
 
     private static NodeBuilder node(Path data) {
-        return BalsaNode.builder().dataDir(data).http("127.0.0.1:0").client(client -> client.deadline(PATIENCE));
+        return BalsaNode.builder().dataDir(data).http("127.0.0.1:0").client(client -> client.deadline(TIMEOUT));
     }
 
     private static void cycles(Path data, int count) throws IOException {
@@ -106,7 +106,7 @@ final class GuestProgram {
     private static void awaitOnly(Set<Thread> threads, String tolerated) {
         await().pollInSameThread()
                 .dontCatchUncaughtExceptions()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                         .filteredOn(thread -> !threads.contains(thread))
                         .extracting(Thread::getName)
@@ -162,7 +162,7 @@ final class GuestProgram {
             while (node.isRunning() && acknowledged < 1_000) {
                 acknowledged += put(node.client(), "key/" + acknowledged) ? 1 : 0;
             }
-            NodeFailedException failure = reported.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            NodeFailedException failure = reported.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(failure).hasMessageStartingWith("n1 halted: ").hasMessageContaining(data.toString());
             assertThat(node.failure()).containsSame(failure);
             URI url = URI.create(node.url());

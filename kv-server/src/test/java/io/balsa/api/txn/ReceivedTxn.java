@@ -5,11 +5,11 @@ import io.balsa.kv.Command;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction as a server reads it, for tests of those who send it. */
+/** Exposes the server's transaction parser to tests in other packages. */
 public final class ReceivedTxn {
     private ReceivedTxn() {}
 
-    /** Null: the server refuses it. */
+    /** Returns the parsed transaction, or null if the server rejects it. */
     public static Command.@Nullable Txn read(byte[] body) {
         try {
             return TxnReader.read(ByteBuffer.wrap(body));

@@ -103,7 +103,7 @@ final class DifferentialRun {
         }
     }
 
-    /** On a stream of its own, because etcd reports no more progress on a stream that has had a compacted watch. */
+    /** Uses a separate stream, because etcd stops reporting progress on a stream that has had a compacted watch. */
     private void watchCompacted(WatchCreateRequest watch) throws InterruptedException {
         try (RecordedWatches expected = new RecordedWatches(etcd);
                 RecordedWatches actual = new RecordedWatches(anyServer())) {
@@ -203,7 +203,7 @@ final class DifferentialRun {
                         : expected.getClass().getSimpleName(),
                 1,
                 Integer::sum);
-        // Difference: a Put for which both the key to keep and the lease are missing names the key; etcd names the
+        // Difference: if a Put with ignore_value lacks both its key and its lease, Balsa reports the key and etcd the
         // lease.
         boolean hasTwoFaults = request instanceof PutRequest put
                 && put.getIgnoreValue()

@@ -64,7 +64,7 @@ final class Etcdctl {
         return output;
     }
 
-    /** Records the first lines of a command that does not end by itself. */
+    /** Records the first lines of a long-running command, and then stops it. */
     void follow(String command, int lines) throws IOException, InterruptedException {
         Process process = start(command);
         try {

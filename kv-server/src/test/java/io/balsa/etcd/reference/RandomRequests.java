@@ -227,13 +227,15 @@ final class RandomRequests {
                 return operation.setRequestDeleteRange(delete(interval));
             }
         }
-        // Difference: in a transaction, etcd takes a negative revision for a compacted one. validRange has none.
+        // Difference: in a transaction, etcd treats a negative revision as compacted. validRange never generates one.
         return kind > 7 && depth < 3
                 ? operation.setRequestTxn(txn(depth + 1))
                 : operation.setRequestRange(validRange());
     }
 
-    /** Difference: of several reasons to refuse a request, Balsa may name another one. So there is only one. */
+    /**
+     * Difference: if a request has several errors, Balsa and etcd may report different ones. So this has at most one.
+     */
     private TxnRequest invalidTxn() {
         RequestOp.Builder read = RequestOp.newBuilder()
                 .setRequestRange(validRange().clearRevision().setCountOnly(true));

@@ -55,7 +55,10 @@ final class RecordedWatches implements AutoCloseable {
         return response;
     }
 
-    /** Reads until the server promises to have sent all up to this revision. etcd ignores the request while a watch lags. */
+    /**
+     * Reads until a progress notification reaches this revision. Repeats the request, which etcd ignores while a watch
+     * lags.
+     */
     void readUpTo(long revision) throws InterruptedException {
         while (!events.isEmpty()) {
             stream.send(WatchRequest.newBuilder()

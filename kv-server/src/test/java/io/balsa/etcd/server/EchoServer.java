@@ -52,7 +52,7 @@ final class EchoServer implements Service, ServerState, AutoCloseable {
     /** A watch for this key receives large responses for as long as it is writable. */
     static final ByteString FLOOD = ByteString.copyFromUtf8("flood");
 
-    /** A watch for this key pauses its stream for good. */
+    /** A watch for this key pauses its stream permanently. */
     static final ByteString PAUSE = ByteString.copyFromUtf8("pause");
 
     /** A watch for this key occupies the event loop for longer than a time slice. Its watch ID counts the loop's passes since then. */

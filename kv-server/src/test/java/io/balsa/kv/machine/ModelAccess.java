@@ -25,10 +25,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Who may do what, once more and plainly: all that a command needs is listed, and each is looked for in every grant. */
+/**
+ * The reference model of authorization. It lists a command's required permissions, and searches all grants for each.
+ */
 final class ModelAccess {
-    /** Something that is asked of a range of keys or locks; any one of the rights will do. */
-    private record Need(List<Role.Permission> anyOf, KeyRange range) {}
+    /** Requires any one of these permissions on a range of keys or lock names. */
+    private record Requirement(List<Role.Permission> anyOf, KeyRange range) {}
 
     private final TreeMap<String, Role> roles = new TreeMap<>();
     private final TreeMap<String, List<String>> users = new TreeMap<>();
@@ -38,7 +40,7 @@ final class ModelAccess {
 
     private final Map<Long, String> owners = new HashMap<>();
     private final Set<Credential> revoked = new HashSet<>();
-    private boolean on;
+    private boolean enabled;
     private boolean version5;
     private boolean turnedOff;
 
@@ -52,11 +54,11 @@ final class ModelAccess {
     }
 
     boolean isTurnedOff() {
-        return version5 ? turnedOff : !on && users.containsKey("operator");
+        return version5 ? turnedOff : !enabled && users.containsKey("operator");
     }
 
     boolean isOn() {
-        return on;
+        return enabled;
     }
 
     @Nullable
@@ -91,7 +93,7 @@ final class ModelAccess {
                 || rolesOf(user).stream().anyMatch(role -> role.cluster() == Role.ClusterPermission.OPERATE);
     }
 
-    /** Whether the user may do that. A lease that is gone is nobody's. */
+    /** Returns whether the user may run the command. Ownership is not checked for a lease that no longer exists. */
     boolean may(String user, Command command, ModelLeases existing) {
         if (command instanceof Command.Idempotent once) {
             return may(user, once.command(), existing);
@@ -101,46 +103,52 @@ final class ModelAccess {
                 || command instanceof LeaseCommand.Elapsed) {
             return isOperator(user);
         }
-        List<Need> needs = new ArrayList<>();
+        List<Requirement> requirements = new ArrayList<>();
         List<Long> leases = new ArrayList<>();
-        gather(command, needs, leases);
-        if (version5 && !isOperator(user) && !mayUse(user, command, leases, existing)) {
+        collectRequirements(command, requirements, leases);
+        if (version5 && !isOperator(user) && !mayUseLeases(user, command, leases, existing)) {
             return false;
         }
         boolean all = users.getOrDefault(user, List.of()).contains("operator");
-        return (all || needs.stream().allMatch(need -> has(user, need)))
+        return (all || requirements.stream().allMatch(requirement -> satisfies(user, requirement)))
                 && leases.stream()
                         .allMatch(lease -> !existing.has(lease)
                                 || user.equals(owners.getOrDefault(lease, user))
                                 || isOperator(user));
     }
 
-    private boolean mayUse(String user, Command command, List<Long> leases, ModelLeases existing) {
+    private boolean mayUseLeases(String user, Command command, List<Long> leases, ModelLeases existing) {
         Command inner = command instanceof Command.Fenced fenced ? fenced.command() : command;
         boolean writesOrLocks = rolesOf(user).stream()
                 .flatMap(role -> role.grants().stream())
                 .anyMatch(grant -> (grant.permissions() & (Role.Permission.WRITE.bit | Role.Permission.LOCK.bit)) != 0);
         boolean usesLease = inner instanceof LeaseCommand.Grant || inner instanceof LeaseCommand.GrantEtcd;
-        List<Need> needs = new ArrayList<>();
+        List<Requirement> requirements = new ArrayList<>();
         for (long lease : leases) {
             if (existing.has(lease) && (inner instanceof LeaseCommand || !owners.containsKey(lease))) {
                 usesLease = true;
-                existing.keysOf(lease).forEach(key -> needs.add(need(KeyRange.of(key), Role.Permission.WRITE)));
+                existing.keysOf(lease)
+                        .forEach(key -> requirements.add(requirement(KeyRange.of(key), Role.Permission.WRITE)));
                 Key lock = existing.lockOf(lease);
                 if (lock != null) {
-                    needs.add(need(KeyRange.of(lock), Role.Permission.LOCK));
+                    requirements.add(requirement(KeyRange.of(lock), Role.Permission.LOCK));
                 }
             }
         }
-        return (!usesLease || writesOrLocks) && needs.stream().allMatch(need -> has(user, need));
+        return (!usesLease || writesOrLocks)
+                && requirements.stream().allMatch(requirement -> satisfies(user, requirement));
     }
 
-    private boolean has(String user, Need need) {
+    private boolean satisfies(String user, Requirement requirement) {
         for (Role role : rolesOf(user)) {
             for (Role.Grant grant : role.grants()) {
-                boolean fits = need.anyOf().stream().anyMatch(right -> (grant.permissions() & right.bit) != 0);
+                boolean fits = requirement.anyOf().stream()
+                        .anyMatch(permission -> (grant.permissions() & permission.bit) != 0);
                 String name = RandomCommands.latin(grant.keys().start());
-                if (fits && (grant.isExact() ? coversOnly(name, need.range()) : covers(name, need.range()))) {
+                if (fits
+                        && (grant.isExact()
+                                ? coversOnly(name, requirement.range())
+                                : covers(name, requirement.range()))) {
                     return true;
                 }
             }
@@ -148,17 +156,17 @@ final class ModelAccess {
         return false;
     }
 
-    /** Whether all of the range begins with {@code prefix}. */
+    /** Returns whether every key in the range starts with {@code prefix}. */
     private static boolean covers(String prefix, KeyRange range) {
-        String behind = prefix.replaceAll("\u00ff+$", "");
-        if (!behind.isEmpty()) {
-            int last = behind.length() - 1;
-            behind = behind.substring(0, last) + (char) (behind.charAt(last) + 1);
+        String prefixEnd = prefix.replaceAll("\u00ff+$", "");
+        if (!prefixEnd.isEmpty()) {
+            int last = prefixEnd.length() - 1;
+            prefixEnd = prefixEnd.substring(0, last) + (char) (prefixEnd.charAt(last) + 1);
         }
         return RandomCommands.latin(range.start()).compareTo(prefix) >= 0
-                && (behind.isEmpty()
+                && (prefixEnd.isEmpty()
                         || (range.end() != null
-                                && RandomCommands.latin(range.end()).compareTo(behind) <= 0));
+                                && RandomCommands.latin(range.end()).compareTo(prefixEnd) <= 0));
     }
 
     private static boolean coversOnly(String key, KeyRange range) {
@@ -167,40 +175,43 @@ final class ModelAccess {
                 && RandomCommands.latin(range.end()).compareTo(key + '\0') <= 0;
     }
 
-    private static Need need(KeyRange range, Role.Permission... anyOf) {
-        return new Need(List.of(anyOf), range);
+    private static Requirement requirement(KeyRange range, Role.Permission... anyOf) {
+        return new Requirement(List.of(anyOf), range);
     }
 
-    private static void gather(Command command, List<Need> needs, List<Long> leases) {
+    private static void collectRequirements(Command command, List<Requirement> requirements, List<Long> leases) {
         if (command instanceof Command.Put put) {
-            needs.add(need(KeyRange.of(put.key()), Role.Permission.WRITE));
+            requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.WRITE));
             if (put.returnPrevious()) {
-                needs.add(need(KeyRange.of(put.key()), Role.Permission.READ));
+                requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.READ));
             }
         } else if (command instanceof Command.Delete delete) {
-            needs.add(need(KeyRange.of(delete.key()), Role.Permission.WRITE));
+            requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.WRITE));
             if (delete.returnPrevious()) {
-                needs.add(need(KeyRange.of(delete.key()), Role.Permission.READ));
+                requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.READ));
             }
         } else if (command instanceof Command.DeleteRange delete) {
-            needs.add(need(delete.range(), Role.Permission.WRITE));
+            requirements.add(requirement(delete.range(), Role.Permission.WRITE));
         } else if (command instanceof Command.Append append) {
-            needs.add(need(KeyRange.ofPrefix(append.prefix().toBytes()), Role.Permission.WRITE));
+            requirements.add(requirement(KeyRange.ofPrefix(append.prefix().toBytes()), Role.Permission.WRITE));
         } else if (command instanceof Command.WithLease attached) {
             leases.add(attached.lease());
-            gather(attached.command(), needs, leases);
+            collectRequirements(attached.command(), requirements, leases);
         } else if (command instanceof Command.Fenced fenced) {
             KeyRange name = KeyRange.of(fenced.name());
-            boolean gives = fenced.command() instanceof LeaseCommand.Revoke;
-            needs.add(
-                    gives ? need(name, Role.Permission.LOCK) : need(name, Role.Permission.READ, Role.Permission.LOCK));
-            gather(fenced.command(), needs, leases);
+            boolean releases = fenced.command() instanceof LeaseCommand.Revoke;
+            requirements.add(
+                    releases
+                            ? requirement(name, Role.Permission.LOCK)
+                            : requirement(name, Role.Permission.READ, Role.Permission.LOCK));
+            collectRequirements(fenced.command(), requirements, leases);
         } else if (command instanceof Command.Txn txn) {
-            txn.conditions().forEach(condition -> needs.add(need(condition.range(), Role.Permission.READ)));
-            txn.then().forEach(operation -> gather(operation, needs, leases));
-            txn.otherwise().forEach(operation -> gather(operation, needs, leases));
+            txn.conditions()
+                    .forEach(condition -> requirements.add(requirement(condition.range(), Role.Permission.READ)));
+            txn.then().forEach(operation -> collectRequirements(operation, requirements, leases));
+            txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
         } else if (command instanceof LeaseCommand.Acquire acquire) {
-            needs.add(need(KeyRange.of(acquire.name()), Role.Permission.LOCK));
+            requirements.add(requirement(KeyRange.of(acquire.name()), Role.Permission.LOCK));
         } else if (command instanceof LeaseCommand.Revoke end) {
             leases.add(end.lease());
         } else if (command instanceof LeaseCommand.KeepAlive keepAlive) {
@@ -208,9 +219,9 @@ final class ModelAccess {
         }
     }
 
-    private static void gather(TxnOperation operation, List<Need> needs, List<Long> leases) {
+    private static void collectRequirements(TxnOperation operation, List<Requirement> requirements, List<Long> leases) {
         if (operation instanceof TxnOperation.Nested nested) {
-            gather(nested.txn(), needs, leases);
+            collectRequirements(nested.txn(), requirements, leases);
             return;
         }
         KeyRange key = operation instanceof TxnOperation.GetRange get
@@ -219,10 +230,10 @@ final class ModelAccess {
                         ? delete.range()
                         : KeyRange.of(((TxnOperation.SingleKey) operation).key());
         if (!operation.writes() || operation.returnsValues() || operation instanceof TxnOperation.Increment) {
-            needs.add(need(key, Role.Permission.READ));
+            requirements.add(requirement(key, Role.Permission.READ));
         }
         if (operation.writes()) {
-            needs.add(need(key, Role.Permission.WRITE));
+            requirements.add(requirement(key, Role.Permission.WRITE));
         }
         if (operation instanceof TxnOperation.Put put) {
             leases.add(put.lease());
@@ -233,7 +244,7 @@ final class ModelAccess {
 
     /** Asserts that the state machine has the same users, roles, tokens and passwords. */
     void assertMatches(Access actual) {
-        assertThat(actual.isAuthEnabled()).isEqualTo(on);
+        assertThat(actual.isAuthEnabled()).isEqualTo(enabled);
         assertThat(actual.users()).isEqualTo(users);
         assertThat(actual.roles()).isEqualTo(roles);
         assertThat(actual.tokens().keySet()).isEqualTo(tokens.keySet());
@@ -248,7 +259,7 @@ final class ModelAccess {
             return applyEdit(edit);
         }
         if (command instanceof AccessCommand.SetAuthEnabled turn) {
-            if (turn.on() == on) {
+            if (turn.on() == enabled) {
                 return Result.NOTHING;
             }
             if (turn.on() && turn.token().kind != Credential.Kind.TOKEN) {
@@ -257,9 +268,9 @@ final class ModelAccess {
             if (turn.on() && revoked.contains(turn.token())) {
                 return Result.REVOKED;
             }
-            on = turn.on();
-            turnedOff = !on;
-            if (on) {
+            enabled = turn.on();
+            turnedOff = !enabled;
+            if (enabled) {
                 users.put("operator", List.of("operator"));
                 tokens.values().removeIf("operator"::equals);
                 tokens.put(turn.token(), "operator");
@@ -322,10 +333,10 @@ final class ModelAccess {
             return setUserRole(set);
         }
         if (edit instanceof AccessEdit.EnableForRoot) {
-            if (on || !isOperator("root")) {
-                return on ? Result.NOTHING : users.containsKey("root") ? Result.NO_SUCH_ROLE : Result.NO_SUCH_USER;
+            if (enabled || !isOperator("root")) {
+                return enabled ? Result.NOTHING : users.containsKey("root") ? Result.NO_SUCH_ROLE : Result.NO_SUCH_USER;
             }
-            on = true;
+            enabled = true;
             turnedOff = false;
             users.put("operator", List.of("operator"));
             tokens.values().removeIf("operator"::equals);
@@ -347,7 +358,7 @@ final class ModelAccess {
             if (set.role().equals("root")) {
                 editRole(new AccessEdit.AddRole("root"));
             }
-        } else if (on && set.user().equals("root") && set.role().equals("root")) {
+        } else if (enabled && set.user().equals("root") && set.role().equals("root")) {
             return Result.OPERATOR_STAYS;
         }
         return apply(new AccessCommand.PutUser(set.user(), names));
@@ -367,7 +378,7 @@ final class ModelAccess {
             return put(roles, add.name(), role);
         }
         if (edit instanceof AccessEdit.RemoveRole remove) {
-            if (remove.name().equals("operator") || (on && remove.name().equals("root"))) {
+            if (remove.name().equals("operator") || (enabled && remove.name().equals("root"))) {
                 return Result.OPERATOR_STAYS;
             }
             users.replaceAll((user, names) ->

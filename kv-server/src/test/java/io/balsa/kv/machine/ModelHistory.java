@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Models the history commands. It knows no sizes or ages, so its history only ever shrinks on request. */
+/** The reference model of history. It ignores the size and age limits, so only commands discard revisions. */
 final class ModelHistory {
     private final Map<Long, SortedMap<Key, KeyValue>> copies = new HashMap<>();
     private final Map<Long, Long> times = new HashMap<>();

@@ -19,17 +19,14 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Leases and locks for {@link ModelStore}, as plainly as they can be written: a key says which lease it has, and every question is
- * answered by looking at all of them.
- */
+/** The reference model of leases and locks for {@link ModelStore}. It scans all keys instead of keeping indexes. */
 final class ModelLeases {
     private static final long SLACK_MILLIS = 10;
 
-    /** @param ofKey it was made for a key */
-    private record Lease(long id, long deadline, long ttl, boolean ofKey, ByteBuffer value) {
+    /** @param isKeyTtl whether a put with a TTL created the lease */
+    private record Lease(long id, long deadline, long ttl, boolean isKeyTtl, ByteBuffer value) {
         Lease until(long newDeadline) {
-            return new Lease(id, newDeadline, ttl, ofKey, value);
+            return new Lease(id, newDeadline, ttl, isKeyTtl, value);
         }
     }
 
@@ -45,7 +42,7 @@ final class ModelLeases {
         this.keys = keys;
     }
 
-    private Lease known(long id) {
+    private Lease get(long id) {
         return Objects.requireNonNull(leases.get(id));
     }
 
@@ -79,7 +76,9 @@ final class ModelLeases {
                 .orElse(null);
     }
 
-    /** How many of {@code among} count towards the lease's limit: not the key that it was created for. */
+    /**
+     * Counts the keys in {@code among} that count towards the lease's limit, which excludes the key it was created for.
+     */
     long attached(long lease, Map<Key, KeyValue> among) {
         return among.values().stream()
                 .filter(key -> key.lease() == lease && !Objects.equals(key.key(), ownKeys.get(lease)))
@@ -87,7 +86,7 @@ final class ModelLeases {
     }
 
     boolean endsWithItsOnlyKey(long lease) {
-        return has(lease) && known(lease).ofKey && keysOf(lease).size() == 1;
+        return has(lease) && get(lease).isKeyTtl && keysOf(lease).size() == 1;
     }
 
     void addOfKey(long revision, long ttl) {
@@ -95,10 +94,10 @@ final class ModelLeases {
         leases.put(revision, new Lease(revision, deadline(ttl), ttl, true, ByteBuffer.allocate(0)));
     }
 
-    /** A lease that was made for a key ends when no key has it. */
+    /** Removes the leases that were created by a put with a TTL and no longer have a key. */
     void keysHaveChanged() {
         ownKeys.entrySet().removeIf(own -> !keysOf(own.getKey()).contains(own.getValue()));
-        leases.values().removeIf(lease -> lease.ofKey && keysOf(lease.id).isEmpty());
+        leases.values().removeIf(lease -> lease.isKeyTtl && keysOf(lease.id).isEmpty());
     }
 
     List<Key> keysOf(long lease) {
@@ -112,8 +111,8 @@ final class ModelLeases {
         return now + ttl + SLACK_MILLIS;
     }
 
-    /** @param revisionEnds receives the revision of each expiry */
-    Outcome apply(LeaseCommand command, long revision, LongConsumer revisionEnds) {
+    /** @param onRevisionEnd receives the revision of each expiry */
+    Outcome apply(LeaseCommand command, long revision, LongConsumer onRevisionEnd) {
         long next = revision + 1;
         if (command instanceof LeaseCommand.Grant grant) {
             leases.put(
@@ -128,7 +127,7 @@ final class ModelLeases {
             if (!isAlive(keepAlive.lease()) || isEtcd(keepAlive.lease()) != (keepAlive.kind() == LeaseKind.ETCD)) {
                 return new Outcome.LeaseNotFound(revision, keepAlive.lease());
             }
-            Lease lease = known(keepAlive.lease());
+            Lease lease = get(keepAlive.lease());
             long deadline = Math.max(lease.deadline, deadline(lease.ttl + keepAlive.waitMillis()));
             leases.put(lease.id, lease.until(deadline));
             return new Outcome.Granted(revision, lease.id, lease.ttl);
@@ -141,7 +140,7 @@ final class ModelLeases {
         if (command instanceof LeaseCommand.Acquire acquire) {
             return acquire(acquire, revision);
         }
-        return elapse(((LeaseCommand.Elapsed) command).millis(), revision, revisionEnds);
+        return elapse(((LeaseCommand.Elapsed) command).millis(), revision, onRevisionEnd);
     }
 
     /** Assumes that no client chooses an ID that revisions will reach. */
@@ -167,7 +166,7 @@ final class ModelLeases {
         long holder = holder(acquire.name());
         long ttl = acquire.ttlMillis();
         if (holder != 0 && acquire.waitMillis() == 0) {
-            return new Outcome.LockHeld(revision, holder, known(holder).value);
+            return new Outcome.LockHeld(revision, holder, get(holder).value);
         }
         long id = revision + 1;
         queues.computeIfAbsent(acquire.name(), name -> new ArrayList<>()).add(id);
@@ -176,33 +175,33 @@ final class ModelLeases {
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
-    private Outcome elapse(int millis, long revision, LongConsumer revisionEnds) {
+    private Outcome elapse(int millis, long revision, LongConsumer onRevisionEnd) {
         now += millis;
         long ended = 0;
         long keysEnded = 0;
         long last = revision;
-        Optional<Lease> first = firstOver();
+        Optional<Lease> first = firstExpired();
         while (first.isPresent()) {
             boolean takesRevision = endTakesRevision(first.get().id);
             keysEnded += end(first.get().id);
             ended++;
             if (takesRevision) {
-                revisionEnds.accept(++last);
+                onRevisionEnd.accept(++last);
             }
-            first = firstOver();
+            first = firstExpired();
         }
         return new Outcome.Ended(last, ended, keysEnded);
     }
 
-    private Optional<Lease> firstOver() {
+    private Optional<Lease> firstExpired() {
         return leases.values().stream()
                 .filter(lease -> lease.deadline <= now)
                 .min(Comparator.comparingLong(Lease::deadline).thenComparingLong(Lease::id));
     }
 
     private long end(long id) {
-        List<Key> doomed = keysOf(id);
-        doomed.forEach(keys::remove);
+        List<Key> deleted = keysOf(id);
+        deleted.forEach(keys::remove);
         leases.remove(id);
         etcdLeases.remove(id);
         for (Map.Entry<Key, List<Long>> queue : List.copyOf(queues.entrySet())) {
@@ -211,10 +210,10 @@ final class ModelLeases {
             if (queue.getValue().isEmpty()) {
                 queues.remove(queue.getKey());
             } else if (held && isAlive(queue.getValue().get(0))) {
-                Lease promoted = known(queue.getValue().get(0));
+                Lease promoted = get(queue.getValue().get(0));
                 leases.put(promoted.id, promoted.until(Math.min(promoted.deadline, deadline(promoted.ttl))));
             }
         }
-        return doomed.size();
+        return deleted.size();
     }
 }

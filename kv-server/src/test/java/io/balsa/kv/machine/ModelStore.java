@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The state machine once more, as plainly as it can be written: no bytes, no tables, every query computed in full. */
+/** The reference model of the state machine. It uses plain collections, without encodings or indexes. */
 final class ModelStore {
     private record Id(@Nullable String user, IdempotencyKey key) {}
 
@@ -44,7 +44,7 @@ final class ModelStore {
     private final LeaseLimits limits;
     private long revision;
 
-    /** Run behind each revision of a command that has several. */
+    /** Runs after each revision of a command that creates several. */
     Runnable revisionEnds = () -> {};
 
     ModelStore(int attemptsMax) {
@@ -56,7 +56,7 @@ final class ModelStore {
         this.limits = limits;
     }
 
-    /** From here on the cluster requires this command version. */
+    /** Activates the rules of this command version. */
     void require(int version) {
         if (version >= 5) {
             access.upgrade();
@@ -83,33 +83,34 @@ final class ModelStore {
         return leases.size();
     }
 
-    /** What anybody asks for, who says who he is or does not. */
+    /** Authorizes and applies a command, which may be unauthenticated. */
     Outcome apply(Command command) {
-        if (command instanceof Command.Authenticated by) {
-            String user = access.userOf(by.caller());
-            boolean limited = access.isOn();
-            if (limited && (user == null || !access.may(user, by.command(), leases))) {
+        if (command instanceof Command.Authenticated authenticated) {
+            String user = access.userOf(authenticated.caller());
+            boolean authEnabled = access.isOn();
+            if (authEnabled && (user == null || !access.may(user, authenticated.command(), leases))) {
                 return new Outcome.Denied(revision, user != null);
             }
             long before = revision;
-            Outcome outcome = by.command() instanceof AccessCommand change
+            Outcome outcome = authenticated.command() instanceof AccessCommand change
                     ? new Outcome.AccessChanged(revision, access.apply(change))
-                    : applyAllowed(by.command(), true, user);
-            if (limited && user != null && revision > before && leases.has(revision)) {
+                    : applyAllowed(authenticated.command(), true, user);
+            if (authEnabled && user != null && revision > before && leases.has(revision)) {
                 access.owns(revision, user);
             }
-            if (by.command() instanceof LeaseCommand.GrantEtcd && outcome instanceof Outcome.Granted granted) {
-                access.owns(granted.lease(), limited ? user : null);
+            if (authenticated.command() instanceof LeaseCommand.GrantEtcd
+                    && outcome instanceof Outcome.Granted granted) {
+                access.owns(granted.lease(), authEnabled ? user : null);
             }
             return outcome;
         }
-        boolean isOfServers = command instanceof LeaseCommand.Elapsed
+        boolean isInternal = command instanceof LeaseCommand.Elapsed
                 || (command instanceof LeaseCommand.KeepAlive renewal && renewal.kind() == LeaseKind.NATIVE)
                 || command instanceof HistoryCommand.Trim
                 || command instanceof HistoryCommand.Stamp
                 || command instanceof HistoryCommand.AdvanceForEtcd
                 || command instanceof HistoryCommand.Freeze;
-        if (access.isOn() && !isOfServers) {
+        if (access.isOn() && !isInternal) {
             return new Outcome.Denied(revision, false);
         }
         return command instanceof AccessCommand change
@@ -122,24 +123,24 @@ final class ModelStore {
             applyAllowed(new HistoryCommand.Enable(0, 0), hasCaller, user);
             revision += history.status().changesAfter() >= revision ? 1 : 0;
         }
-        if (command instanceof HistoryCommand aboutHistory) {
-            Outcome outcome = history.apply(aboutHistory, revision);
+        if (command instanceof HistoryCommand historyCommand) {
+            Outcome outcome = history.apply(historyCommand, revision);
             history.record(revision, keys);
             return outcome;
         }
-        if (command instanceof Command.Idempotent once) {
-            Id id = new Id(access.isVersion5() ? user : null, once.id());
-            Attempt first = attempts.getOrDefault(id, attempts.get(new Id(null, once.id())));
+        if (command instanceof Command.Idempotent idempotent) {
+            Id id = new Id(access.isVersion5() ? user : null, idempotent.id());
+            Attempt first = attempts.getOrDefault(id, attempts.get(new Id(null, idempotent.id())));
             if (first != null
-                    && first.command().equals(once.command())
+                    && first.command().equals(idempotent.command())
                     && (access.isVersion5() || first.hasCaller() == hasCaller)) {
                 return first.outcome();
             }
             if (attempts.containsKey(id)) {
                 return new Outcome.IdempotencyKeyReused(revision);
             }
-            Outcome outcome = applyAllowed(once.command(), hasCaller, user);
-            attempts.put(id, new Attempt(once.command(), hasCaller, outcome));
+            Outcome outcome = applyAllowed(idempotent.command(), hasCaller, user);
+            attempts.put(id, new Attempt(idempotent.command(), hasCaller, outcome));
             if (attempts.size() > attemptsMax) {
                 attempts.remove(attempts.keySet().iterator().next());
             }
@@ -152,8 +153,8 @@ final class ModelStore {
         if (addsLease && leases.size() >= limits.leases()) {
             return new Outcome.LeasesFull(revision, limits.leases(), false);
         }
-        Outcome outcome = command instanceof LeaseCommand aboutLeases
-                ? leases.apply(aboutLeases, revision, this::endRevision)
+        Outcome outcome = command instanceof LeaseCommand leaseCommand
+                ? leases.apply(leaseCommand, revision, this::endRevision)
                 : command instanceof Command.Fenced fenced ? fenced(fenced) : applyToKeys(command, 0);
         revision = outcome.revision();
         leases.keysHaveChanged();
@@ -186,7 +187,7 @@ final class ModelStore {
             if (attached.lease() == 0 && leases.size() >= limits.leases() && !freesOne) {
                 return new Outcome.LeasesFull(revision, limits.leases(), false);
             }
-            if (hasNoRoom(attached.lease(), old, keys)) {
+            if (isLeaseFull(attached.lease(), old, keys)) {
                 return new Outcome.LeasesFull(revision, limits.keys(), true);
             }
             long id = attached.lease() == 0 ? revision + 1 : attached.lease();
@@ -197,13 +198,13 @@ final class ModelStore {
             return outcome;
         }
         if (command instanceof Command.DeleteRange delete) {
-            List<Key> doomed = keysIn(delete.range());
-            if (doomed.size() > delete.keysMax()) {
+            List<Key> deleted = keysIn(delete.range());
+            if (deleted.size() > delete.keysMax()) {
                 return new Outcome.RangeTooLarge(revision, delete.keysMax());
             }
-            revision += doomed.isEmpty() ? 0 : 1;
-            doomed.forEach(keys::remove);
-            return new Outcome.Deleted(revision, doomed.size(), null);
+            revision += deleted.isEmpty() ? 0 : 1;
+            deleted.forEach(keys::remove);
+            return new Outcome.Deleted(revision, deleted.size(), null);
         }
         if (command instanceof Command.Txn txn) {
             return transact(txn);
@@ -243,35 +244,35 @@ final class ModelStore {
         return new Outcome.Deleted(revision, 1, delete.returnPrevious() ? old : null);
     }
 
-    /** Does one thing after the other, and takes all of it back when one cannot be done. */
+    /** Runs the operations in order, and rolls all of them back if one fails. */
     private Outcome transact(Command.Txn txn) {
         Transaction transaction = new Transaction();
         TxnResult.Nested result = transaction.run(txn);
-        Outcome refusal = transaction.refusal != null ? transaction.refusal : transaction.unreadable;
-        if (refusal == null && access.isVersion5() && overfillsALease(transaction.before)) {
-            refusal = new Outcome.LeasesFull(revision, limits.keys(), true);
+        Outcome rejection = transaction.rejection != null ? transaction.rejection : transaction.unreadable;
+        if (rejection == null && access.isVersion5() && overfillsALease(transaction.before)) {
+            rejection = new Outcome.LeasesFull(revision, limits.keys(), true);
         }
-        if (refusal != null) {
+        if (rejection != null) {
             restore(transaction.before);
-            return refusal;
+            return rejection;
         }
         revision += keys.equals(transaction.before) ? 0 : 1;
         return new Outcome.Transacted(revision, result.succeeded(), result.results());
     }
 
-    /** Works on the keys themselves. It continues after a refusal, and the first refusal counts. */
+    /** Modifies the keys in place. It continues after a rejected operation, and reports the first rejection. */
     private final class Transaction implements TxnOperation.Handler<TxnResult> {
         private static final TxnResult IGNORED = new TxnResult.Deleted(0);
 
         final TreeMap<Key, KeyValue> before = new TreeMap<>(keys);
 
         @Nullable
-        Outcome refusal;
+        Outcome rejection;
 
         @Nullable
         Outcome unreadable;
 
-        private long answerBytes;
+        private long resultBytes;
 
         TxnResult.Nested run(Command.Txn txn) {
             boolean succeeded = txn.conditions().stream().allMatch(condition -> ModelRanges.holds(condition, before));
@@ -280,16 +281,16 @@ final class ModelStore {
             return new TxnResult.Nested(succeeded, results);
         }
 
-        private TxnResult refuse(Outcome outcome) {
-            refusal = refusal == null ? outcome : refusal;
+        private TxnResult reject(Outcome outcome) {
+            rejection = rejection == null ? outcome : rejection;
             return IGNORED;
         }
 
         private void checkLease(long lease, boolean isUsable, @Nullable KeyValue old) {
             if (lease != 0 && !isUsable) {
-                refuse(new Outcome.LeaseNotFound(revision, lease));
-            } else if (hasNoRoom(lease, old, before)) {
-                refuse(new Outcome.LeasesFull(revision, limits.keys(), true));
+                reject(new Outcome.LeaseNotFound(revision, lease));
+            } else if (isLeaseFull(lease, old, before)) {
+                reject(new Outcome.LeasesFull(revision, limits.keys(), true));
             }
         }
 
@@ -301,9 +302,9 @@ final class ModelStore {
         @Override
         public TxnResult onGet(TxnOperation.Get get) {
             KeyValue old = keys.get(get.key());
-            answerBytes += old == null ? 0 : get.key().length() + old.value().remaining();
-            return answerBytes > Command.Txn.RESULT_BYTES_MAX
-                    ? refuse(new Outcome.AnswerTooLarge(revision, Command.Txn.RESULT_BYTES_MAX))
+            resultBytes += old == null ? 0 : get.key().length() + old.value().remaining();
+            return resultBytes > Command.Txn.RESULT_BYTES_MAX
+                    ? reject(new Outcome.AnswerTooLarge(revision, Command.Txn.RESULT_BYTES_MAX))
                     : new TxnResult.Found(old);
         }
 
@@ -332,7 +333,7 @@ final class ModelStore {
             BigInteger sum =
                     isNumber ? new BigInteger(number).add(BigInteger.valueOf(increment.by())) : BigInteger.ZERO;
             if (!isNumber || sum.bitLength() >= 64) {
-                return refuse(new Outcome.NotANumber(revision, increment.key(), isNumber));
+                return reject(new Outcome.NotANumber(revision, increment.key(), isNumber));
             }
             ByteBuffer text = ByteBuffer.wrap(sum.toString().getBytes(StandardCharsets.US_ASCII));
             KeyValue next = replace(old, increment.key(), text, old == null ? 0 : old.lease());
@@ -345,7 +346,7 @@ final class ModelStore {
             ByteBuffer value = update.value() == null && old != null ? old.value() : update.value();
             Long lease = update.lease() == null && old != null ? Long.valueOf(old.lease()) : update.lease();
             if (value == null || lease == null) {
-                return refuse(new Outcome.PreconditionFailed(revision, 0));
+                return reject(new Outcome.PreconditionFailed(revision, 0));
             }
             if (update.lease() != null) {
                 checkLease(lease, leases.isAlive(lease) && leases.isEtcd(lease), old);
@@ -356,9 +357,9 @@ final class ModelStore {
 
         @Override
         public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
-            List<KeyValue> doomed = ModelRanges.within(delete.range(), keys);
-            doomed.forEach(item -> keys.remove(item.key()));
-            return new TxnResult.Range(doomed.size(), false, delete.returnPrevious() ? doomed : List.of());
+            List<KeyValue> deleted = ModelRanges.within(delete.range(), keys);
+            deleted.forEach(item -> keys.remove(item.key()));
+            return new TxnResult.Range(deleted.size(), false, delete.returnPrevious() ? deleted : List.of());
         }
 
         @Override
@@ -376,7 +377,7 @@ final class ModelStore {
         }
     }
 
-    private boolean hasNoRoom(long lease, @Nullable KeyValue old, Map<Key, KeyValue> among) {
+    private boolean isLeaseFull(long lease, @Nullable KeyValue old, Map<Key, KeyValue> among) {
         return lease != 0 && (old == null || old.lease() != lease) && leases.attached(lease, among) >= limits.keys();
     }
 
@@ -394,11 +395,11 @@ final class ModelStore {
 
     private KeyValue replace(@Nullable KeyValue old, Key key, ByteBuffer value, long lease) {
         long next = revision + 1;
-        KeyValue made = old == null
+        KeyValue updated = old == null
                 ? new KeyValue(key, value, 1, next, next, lease)
                 : new KeyValue(key, value, old.version() + 1, old.createRevision(), next, lease);
-        keys.put(key, made);
-        return made;
+        keys.put(key, updated);
+        return updated;
     }
 
     private static boolean holds(Precondition precondition, long modRevision) {
@@ -435,7 +436,7 @@ final class ModelStore {
         return new QueryResult.Count(revision, Math.min(count, query.countMax()), count > query.countMax());
     }
 
-    /** All of the listing by name, in its order; null for a folder. Limits are not looked at. */
+    /** Returns the complete listing in order, ignoring the query's limits. Folders map to null. */
     private Map<Key, @Nullable KeyValue> listing(Query.Page query) {
         List<Key> inRange = keysIn(query.range());
         if (query.reverse()) {
@@ -447,8 +448,8 @@ final class ModelStore {
             String text = RandomCommands.latin(key.toBytes());
             String folder = folder(text, query);
             if (after != null) {
-                boolean behind = query.reverse() ? text.compareTo(after) < 0 : text.compareTo(after) > 0;
-                if (!behind || (!query.reverse() && after.equals(folder))) {
+                boolean isAfterCursor = query.reverse() ? text.compareTo(after) < 0 : text.compareTo(after) > 0;
+                if (!isAfterCursor || (!query.reverse() && after.equals(folder))) {
                     continue;
                 }
             }
@@ -479,8 +480,8 @@ final class ModelStore {
             KeyValue item = entry.getValue();
             bytes += entry.getKey().length();
             bytes += item == null || query.keysOnly() ? 0 : item.value().remaining();
-            int answered = items.size() + folders.size();
-            if (answered == query.limit() || (answered > 0 && bytes > query.bytesMax())) {
+            int returned = items.size() + folders.size();
+            if (returned == query.limit() || (returned > 0 && bytes > query.bytesMax())) {
                 return new QueryResult.Page(revision, items, folders, last);
             }
             if (item == null) {

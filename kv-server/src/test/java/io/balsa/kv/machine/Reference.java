@@ -15,30 +15,30 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What other packages' tests need of this one: the plain model, and a machine that forgets early. */
+/** Exposes the reference model and some state machine internals to tests in other packages. */
 public final class Reference {
     private final ModelStore model;
 
-    /** A model that keeps the outcome of {@code idempotencyRecordsMax} idempotency keys. */
+    /** Creates a model that remembers the outcomes of {@code idempotencyRecordsMax} idempotency keys. */
     public Reference(int idempotencyRecordsMax) {
         model = new ModelStore(idempotencyRecordsMax);
     }
 
     /**
-     * What the machine must answer to a command, given all those before it.
+     * Applies a command to the model, and returns the outcome that the real state machine must produce.
      *
-     * @param revisionEnds run behind each revision of a command that has several
+     * @param onRevisionEnd runs after each revision of a command that creates several
      */
-    public Outcome apply(ByteBuffer command, Runnable revisionEnds) {
+    public Outcome apply(ByteBuffer command, Runnable onRevisionEnd) {
         try {
-            model.revisionEnds = revisionEnds;
+            model.revisionEnds = onRevisionEnd;
             return model.apply(CommandCodec.decode(command));
         } catch (MalformedCommandException malformed) {
             return new Outcome.Invalid(model.revision(), malformed.reason());
         }
     }
 
-    /** From here on the cluster requires this command version. */
+    /** Activates the rules of this command version. */
     public void require(int version) {
         model.require(version);
     }
@@ -66,7 +66,7 @@ public final class Reference {
         return model.leases();
     }
 
-    /** Those of {@code keys} that exist now. */
+    /** Returns the current values of those keys that exist. */
     public Map<Key, KeyValue> present(Iterable<Key> keys) {
         Map<Key, KeyValue> present = new TreeMap<>();
         for (Key key : keys) {
@@ -78,32 +78,32 @@ public final class Reference {
         return present;
     }
 
-    /** The key of the record that holds a client's key. */
+    /** Returns the storage key of a user key. */
     public static byte[] record(String key) {
         return Tables.keyRecord(Key.of(key));
     }
 
-    /** The key of the record that holds the state's hash. */
+    /** Returns the storage key of the state hash. */
     public static byte[] hashRecord() {
         return Tables.STATE_HASH.clone();
     }
 
-    /** Whether that record of a state holds the revision. */
+    /** Returns whether this is the storage key of the revision counter. */
     public static boolean isRevision(byte[] key) {
         return Arrays.equals(key, Tables.REVISION);
     }
 
-    /** Whether that record of a state is a client's key. */
+    /** Returns whether this is the storage key of a user key. */
     public static boolean isOfKeys(byte[] key) {
         return key[0] == Tables.keysFrom(new byte[0])[0];
     }
 
-    /** The real machine, in memory. */
+    /** Creates a real state machine on an in-memory state. */
     public static KvStateMachine machine() {
         return new KvStateMachine(new MemoryState());
     }
 
-    /** The real machine with the same bound. */
+    /** Creates a real state machine with a custom limit on idempotency records. */
     public static KvStateMachine machine(State state, ChangeListener changes, int idempotencyRecordsMax) {
         return new KvStateMachine(state, changes, idempotencyRecordsMax, KvStateMachine.IDEMPOTENCY_BYTES_MAX);
     }

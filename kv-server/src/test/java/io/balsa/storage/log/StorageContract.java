@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Storage} does. A test class of an implementation implements this and gets the tests. */
+/** Contract tests for {@link Storage}. The test class of each implementation inherits them. */
 public interface StorageContract {
-    /** Opens the storage, empty at first; later again what was written, after a crash between two writes. */
+    /** Opens the storage, which is initially empty. Later calls simulate a restart after a crash between writes. */
     Storage reopen();
 
     @Test
@@ -45,7 +45,7 @@ public interface StorageContract {
         assertThat(reopen().hardState()).isEqualTo(new HardState(3, new NodeId(2)));
         reopen().write(new HardState(4, null), List.of());
         assertThat(reopen().hardState()).isEqualTo(new HardState(4, null));
-        reopen().write(new HardState(4, new NodeId(1)), List.of()); // In a term that is stored already.
+        reopen().write(new HardState(4, new NodeId(1)), List.of()); // Only the vote changes.
         assertThat(reopen().hardState().votedFor()).isEqualTo(new NodeId(1));
     }
 
@@ -126,7 +126,9 @@ public interface StorageContract {
         assertThat(storage.last()).isEqualTo(new EntryId(10, 4));
         storage.write(null, List.of(entry(11, 5, "k")));
         storage.finishInstall(new EntryId(10, 4));
-        assertThat(storage.last()).as("it was finished before").isEqualTo(new EntryId(11, 5));
+        assertThat(storage.last())
+                .as("a completed installation is not repeated")
+                .isEqualTo(new EntryId(11, 5));
     }
 
     @Test
@@ -193,7 +195,6 @@ public interface StorageContract {
         assertThat(storage.read(from + 1L, to + 1L, Long.MAX_VALUE)).isEqualTo(model.subList(from, to + 1));
     }
 
-    /** An entry whose command is text. */
     static LogEntry entry(long index, long term, String command) {
         return new LogEntry(index, term, ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8)));
     }

@@ -8,7 +8,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/** A file on a disk that is full while {@link #full}: what has a position cannot be written then. */
+/** A file channel whose positional writes fail with "No space left on device" while {@link #full} is set. */
 public final class FullAtTimes extends FileChannel {
     private final FileChannel file;
     public boolean full;
@@ -41,8 +41,6 @@ public final class FullAtTimes extends FileChannel {
     protected void implCloseChannel() throws IOException {
         file.close();
     }
-
-    // The rest is as in the file.
 
     @Override
     public int read(ByteBuffer target) throws IOException {

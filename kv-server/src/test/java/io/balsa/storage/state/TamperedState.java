@@ -9,15 +9,15 @@ import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
-/** Changes a stopped server's state as no checksum can show: every record is whole, and one is not what was written. */
+/** Corrupts a value in a stopped server's state while keeping all checksums valid. */
 public final class TamperedState {
     private static final long MAP_BYTES = 1L << 30;
 
     private TamperedState() {}
 
     /**
-     * Flips the lowest bit of the value of the client's {@code key}. The state's hash goes, so that the server takes up the hash
-     * of what it finds, as it would if this had happened before anybody knew of hashes.
+     * Flips the lowest bit of a key's value. Also removes the stored state hash, so that the server recomputes it from
+     * the corrupt data, as it does for a store that predates state hashes.
      *
      * @param directory the server's data directory
      */

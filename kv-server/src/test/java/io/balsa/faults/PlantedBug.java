@@ -13,9 +13,12 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** A server with a bug that the scenarios must find: patched sources, compiled to classes that come before the jar's. */
-public enum Plant {
-    /** Acknowledges what only the kernel's cache has. */
+/**
+ * A bug that a scenario must detect. The patched sources are compiled to classes that precede the jar on the class
+ * path.
+ */
+public enum PlantedBug {
+    /** Acknowledges writes that are only in the page cache. */
     NO_FLUSH(
             "commits are not flushed",
             new Patch(
@@ -25,19 +28,19 @@ public enum Plant {
                             + "java.util.Arrays.stream(flags), java.util.stream.Stream.of(EnvFlags.MDB_NOSYNC))"
                             + ".toArray(EnvFlags[]::new));"),
             new Patch("storage/log/WriteAheadLog.java", "file.force(false);", "")),
-    /** Takes a commit that failed for one that succeeded. */
-    GOES_ON("a failed commit is ignored", Ignored.COMMIT, Ignored.APPEND, Ignored.CHECKPOINT),
-    /** The same of the log's, by a server that does not see its disk fill up; checkpoints wait for room as they should. */
-    SEES_NO_END(
+    IGNORES_FAILED_COMMIT(
+            "a failed commit is ignored", IgnoredFailures.COMMIT, IgnoredFailures.APPEND, IgnoredFailures.CHECKPOINT),
+    /** Affects only the log; checkpoints still wait for disk space. */
+    IGNORES_FULL_DISK(
             "a full disk is not detected, and a failed commit is ignored",
             new Patch("storage/DiskSpace.java", "spaceAlarm = evaluate(", "spaceAlarm = null; evaluate("),
-            Ignored.COMMIT,
-            Ignored.APPEND),
-    /** Serves every read from its own state. */
+            IgnoredFailures.COMMIT,
+            IgnoredFailures.APPEND),
+    /** Serves linearizable reads as stale reads. */
     LOCAL_READS(
             "reads skip the quorum check",
             new Patch("node/RaftLoop.java", "reads.add(query, consistency,", "reads.add(query, Consistency.STALE,")),
-    /** Believes whatever the disk says of a value, and the others' states do not shake it. */
+    /** Serves corrupt values, even when its state hash differs from that of the majority. */
     NO_CHECKSUMS(
             "checksums and state hashes are not verified",
             new Patch("storage/state/Segment.java", "if (bytes.getInt(at) != checksum) {", "if (false) {"),
@@ -45,13 +48,13 @@ public enum Plant {
                     "node/RaftLoop.java",
                     "Divergence own = raft.digests().ownDivergence();",
                     "Divergence own = null;")),
-    /** Loses updates of whoever looked at several keys. */
+    /** Causes lost updates in transactions with several conditions. */
     LAST_CONDITION(
             "a transaction checks only its last condition",
             new Patch("kv/machine/Transactions.java", "succeeded &= holds(", "succeeded = holds("));
 
-    /** A failure that changes nothing. */
-    private static final class Ignored {
+    /** Patches that suppress storage failures. */
+    private static final class IgnoredFailures {
         static final Patch COMMIT = new Patch(
                 "storage/log/LogTree.java",
                 "throw Environments.failed(codec.file(), \"the commit of \" + added.size() + \" entries\", failure);",
@@ -60,29 +63,31 @@ public enum Plant {
                 "storage/log/WriteAheadLog.java",
                 "throw failed(path, \"the append of \" + more.size() + \" entries\", failure);",
                 "");
-        /** Taken for durable, its records would be missed at once; taken for one that waits for room, it never ends. */
+        /**
+         * Retries a failed checkpoint forever. Treating it as successful would lose records and expose the bug too
+         * early.
+         */
         static final Patch CHECKPOINT = new Patch(
                 "storage/state/Checkpointer.java", "if (Environments.isFull(layout.file(), failure)) {", "if (true) {");
     }
 
     private static final Path SOURCES = Path.of("src/main/java/io/balsa");
 
-    private final String bug;
+    private final String description;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Of List.of.
+    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
     private final List<Patch> patches;
 
-    /** A snippet that must be in the file exactly once, and what takes its place. */
+    /** Replaces a snippet that must occur exactly once in the file. */
     public record Patch(String file, String snippet, String replacement) {}
 
-    Plant(String bug, Patch... patches) {
-        this.bug = bug;
+    PlantedBug(String description, Patch... patches) {
+        this.description = description;
         this.patches = List.of(patches);
     }
 
-    /** What is wrong with it, in a few words. */
-    public String bug() {
-        return bug;
+    public String description() {
+        return description;
     }
 
     public List<Patch> patches() {
@@ -92,8 +97,8 @@ public enum Plant {
     /**
      * Compiles the patched classes into {@code directory}.
      *
-     * @param classPath the server's
-     * @throws AssertionError when a snippet is not there, or the patched source is no Java
+     * @param classPath the server's class path
+     * @throws AssertionError if a patch does not apply or compile
      */
     public void compile(String classPath, Path directory) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -105,17 +110,18 @@ public enum Plant {
             String source = Files.readString(SOURCES.resolve(patch.file()));
             int at = source.indexOf(patch.snippet());
             if (at < 0 || source.indexOf(patch.snippet(), at + 1) >= 0) {
-                throw new AssertionError("'" + bug + "' patches a snippet that is not in " + patch.file()
-                        + " exactly once; move the patch along with the source:\n" + patch.snippet());
+                throw new AssertionError("'" + description + "' patches a snippet that is not in " + patch.file()
+                        + " exactly once; update the patch to match the source:\n" + patch.snippet());
             }
             units.add(new Source(patch.file(), source.replace(patch.snippet(), patch.replacement())));
         }
         List<String> options = List.of(
                 "--release", "17", "-proc:none", "-nowarn", "-classpath", classPath, "-d", directory.toString());
-        StringWriter complaints = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            if (!compiler.getTask(complaints, files, null, options, null, units).call()) {
-                throw new AssertionError("'" + bug + "' does not compile:\n" + complaints);
+            if (!compiler.getTask(diagnostics, files, null, options, null, units)
+                    .call()) {
+                throw new AssertionError("'" + description + "' does not compile:\n" + diagnostics);
             }
         }
     }

@@ -13,22 +13,22 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs ordinary tests against a mutant, in this process; what they start as processes of their own has the planted bug, too. */
-final class TestHunt {
+/** Runs JUnit tests against a mutant in this JVM. Child processes of those tests also get the planted bug. */
+final class MutantTestRunner {
     private static final String CLASS_PATH = "java.class.path";
-    /** For what a planted bug keeps from happening, in seconds. */
-    private static final String PATIENCE = "balsa.await.seconds";
+    /** The property that shortens the tests' waits, which a planted bug often causes to time out. */
+    private static final String AWAIT_SECONDS = "balsa.await.seconds";
 
-    private TestHunt() {}
+    private MutantTestRunner() {}
 
     /**
-     * Returns the first of the tests that fails; null: none does.
+     * Returns the first test failure, or null if all tests pass.
      *
-     * @param tests like {@code client.LockTest.retriedAcquireDoesNotQueueTwice}
+     * @param tests names such as {@code client.LockTest.retriedAcquireDoesNotQueueTwice}
      */
-    static BugHunt.@Nullable Catch run(Mutant mutant, List<String> tests) {
+    static BugRunner.@Nullable Detection run(Mutant mutant, List<String> tests) {
         String classPath = System.getProperty(CLASS_PATH, "");
-        System.setProperty(PATIENCE, "5");
+        System.setProperty(AWAIT_SECONDS, "5");
         System.setProperty(CLASS_PATH, mutant.directory() + File.pathSeparator + classPath);
         try {
             return tests.stream()
@@ -37,31 +37,31 @@ final class TestHunt {
                     .orElse(null);
         } finally {
             System.setProperty(CLASS_PATH, classPath);
-            System.clearProperty(PATIENCE);
+            System.clearProperty(AWAIT_SECONDS);
         }
     }
 
-    private static Stream<BugHunt.Catch> failures(Mutant mutant, String test) {
+    private static Stream<BugRunner.Detection> failures(Mutant mutant, String test) {
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(selector(mutant, test))
                 .build();
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        LauncherConfig alone = LauncherConfig.builder()
+        LauncherConfig isolated = LauncherConfig.builder()
                 .enableTestExecutionListenerAutoRegistration(false)
                 .enableLauncherSessionListenerAutoRegistration(false)
                 .build();
-        LauncherFactory.create(alone).execute(request, listener);
+        LauncherFactory.create(isolated).execute(request, listener);
         TestExecutionSummary summary = listener.getSummary();
         if (summary.getTestsStartedCount() == 0) {
             throw new AssertionError("no test of " + test + " ran: " + summary.getFailures());
         }
         return summary.getFailures().stream()
-                .map(failure -> new BugHunt.Catch(test, 0, String.valueOf(failure.getException())));
+                .map(failure -> new BugRunner.Detection(test, 0, String.valueOf(failure.getException())));
     }
 
     private static DiscoverySelector selector(Mutant mutant, String test) {
         int end = test.lastIndexOf('.');
-        Class<?> tests = mutant.type("io.balsa." + test.substring(0, end));
+        Class<?> tests = mutant.load("io.balsa." + test.substring(0, end));
         return Stream.of(tests.getDeclaredMethods())
                 .filter(method -> method.getName().equals(test.substring(end + 1)))
                 .findFirst()

@@ -12,15 +12,14 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** The leader stops without a word, another one takes over, and then the first one is asked as it wakes. */
-final class SilentLeader implements Scenario {
+/** Suspends the leader until another one is elected, and checks that it serves no stale reads when it resumes. */
+final class UnresponsiveLeader implements Scenario {
     private static final int READS = 16;
     private static final int WRITES_BETWEEN = 30;
 
-    /** Of each: to take all of them in must last longer than to read one request. */
+    /** The size of each write during the suspension. Catching up must take longer than handling a read. */
     private static final int BYTES_BETWEEN = 128 << 10;
 
-    /** Why it is silent. */
     enum Cause {
         PAUSED,
         FROZEN
@@ -28,7 +27,7 @@ final class SilentLeader implements Scenario {
 
     private final Cause cause;
 
-    SilentLeader(Cause cause) {
+    UnresponsiveLeader(Cause cause) {
         this.cause = cause;
     }
 
@@ -38,25 +37,25 @@ final class SilentLeader implements Scenario {
     }
 
     @Override
-    public String story() {
+    public String description() {
         return cause == Cause.PAUSED
-                ? "the leader's process is stopped (SIGSTOP), and asked as it wakes"
-                : "the leader's file system is frozen (fsfreeze), and the leader asked as it thaws";
+                ? "the leader is paused (SIGSTOP), and has reads waiting when it resumes"
+                : "the leader's file system is frozen (fsfreeze), and it has reads waiting when it thaws";
     }
 
     @Override
-    public List<String> tools() {
+    public List<String> requiredTools() {
         return cause == Cause.PAUSED ? List.of() : List.of("fsfreeze");
     }
 
     @Override
-    public Plant control() {
-        return Plant.LOCAL_READS;
+    public PlantedBug control() {
+        return PlantedBug.LOCAL_READS;
     }
 
     @Override
-    public String controlSays() {
-        return "waking";
+    public String expectedControlFailure() {
+        return "after resuming";
     }
 
     @Override
@@ -65,30 +64,29 @@ final class SilentLeader implements Scenario {
         trial.load().awaitAcknowledged(50);
         ServerProcess old = cluster.awaitLeader();
         List<ServerProcess> others = cluster.othersThan(old);
-        Register register = trial.written(cluster.servers());
-        warm(trial, register, old);
+        Register register = trial.writeNewKey(cluster.servers());
+        openConnections(trial, register, old);
         try {
-            trial.strikeAndMeasure(others, () -> stop(cluster, old));
+            trial.injectAndMeasure(others, () -> stop(cluster, old));
             ServerProcess successor = cluster.awaitLeader(others);
-            // What is behind all this does not reach the old leader's state with the first message that it sees on
-            // waking.
-            // Small ones were not enough: with busy cores it had once caught up before it saw the first of the reads.
+            // Build a large backlog before the second write. Otherwise, on a busy machine, the old leader can catch up
+            // before it handles the first read.
             for (int i = 0; i < WRITES_BETWEEN; i++) {
-                trial.written(List.of(successor), BYTES_BETWEEN);
+                trial.writeNewKey(List.of(successor), BYTES_BETWEEN);
             }
             writeAgain(trial, register, successor);
             List<CompletableFuture<Read>> reads = new ArrayList<>();
             for (int i = 0; i < READS; i++) {
-                reads.add(Load.readLater(cluster.kv(), register, old));
+                reads.add(Load.readAsync(cluster.kv(), register, old));
             }
-            wake(cluster, old);
+            resume(cluster, old);
             for (CompletableFuture<Read> read : reads) {
-                if (is(trial, read, Read.WRONG)) {
-                    trial.history().violation("stale on waking: " + old + " led before " + successor.id());
+                if (hasResult(trial, read, Read.WRONG)) {
+                    trial.history().violation("stale read after resuming: " + old + " led before " + successor.id());
                 }
             }
         } finally {
-            wake(cluster, old);
+            resume(cluster, old);
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);
@@ -102,7 +100,7 @@ final class SilentLeader implements Scenario {
         }
     }
 
-    private void wake(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
+    private void resume(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
         if (cause == Cause.PAUSED) {
             server.resume();
         } else {
@@ -110,38 +108,40 @@ final class SilentLeader implements Scenario {
         }
     }
 
-    /** A second write, acknowledged, or seen by a read when its own answer said nothing. */
+    /** Writes the key a second time. If the outcome is unknown, waits until a read confirms the write. */
     private static void writeAgain(Trial trial, Register register, ServerProcess server) throws InterruptedException {
         KvHttp kv = trial.cluster().kv();
         Cluster.await("a second write of the key", () -> {
             if (register.isOpen()) {
-                register.wrote(kv.put(server.http(), register.key(), register.write()));
+                register.endWrite(kv.put(server.http(), register.key(), register.beginWrite()));
             } else {
-                is(trial, Load.readLater(kv, register, server), Read.RIGHT);
+                hasResult(trial, Load.readAsync(kv, register, server), Read.CORRECT);
             }
-            return register.floor() == 2;
+            return register.minVersion() == 2;
         });
     }
 
-    /** Opens the connections on which the leader will be asked: what comes on them is the first that it sees. */
-    private static void warm(Trial trial, Register register, ServerProcess server) throws InterruptedException {
+    /** Opens the connections in advance, so that the reads are the first input that the resumed leader handles. */
+    private static void openConnections(Trial trial, Register register, ServerProcess server)
+            throws InterruptedException {
         List<CompletableFuture<Read>> reads = new ArrayList<>();
         for (int i = 0; i < READS; i++) {
-            reads.add(Load.readLater(trial.cluster().kv(), register, server));
+            reads.add(Load.readAsync(trial.cluster().kv(), register, server));
         }
         for (CompletableFuture<Read> read : reads) {
-            is(trial, read, Read.RIGHT);
+            hasResult(trial, read, Read.CORRECT);
         }
     }
 
     @CanIgnoreReturnValue
-    private static boolean is(Trial trial, CompletableFuture<Read> read, Read expected) throws InterruptedException {
+    private static boolean hasResult(Trial trial, CompletableFuture<Read> read, Read expected)
+            throws InterruptedException {
         try {
             Read found = read.get();
-            trial.saw("pointed reads " + found.name().toLowerCase(Locale.ROOT));
+            trial.count("targeted reads " + found.name().toLowerCase(Locale.ROOT));
             return found == expected;
-        } catch (ExecutionException noAnswer) {
-            trial.saw("pointed reads without an answer");
+        } catch (ExecutionException noResponse) {
+            trial.count("targeted reads without a response");
             return false;
         }
     }
