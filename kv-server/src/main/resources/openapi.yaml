@@ -1864,6 +1864,46 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+  /v1/history/advance:
+    post:
+      operationId: advanceRevision
+      tags: [history]
+      summary: Raise the store's revision
+      description: |
+        Raises the revision to `revision`, unless it is already that high, so that later revisions and fencing tokens exceed those
+        of a system that Balsa replaces. No key changes, and history may be off. This cannot be undone, and prevents a downgrade
+        to 0.2.0. Requires the cluster permission `operate`.
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RevisionAdvance'
+      responses:
+        '200':
+          $ref: '#/components/responses/HistoryChanged'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /v1/snapshot:
     get:
       operationId: backup
@@ -3305,6 +3345,12 @@ components:
           oneOf:
             - $ref: '#/components/schemas/Revision'
             - {type: string, const: now}
+    RevisionAdvance:
+      type: object
+      additionalProperties: false
+      required: [revision]
+      properties:
+        revision: {description: At most 8 × 10¹⁵., type: integer, format: int64, minimum: 0}
     WatchAnswer:
       type: object
       additionalProperties: false

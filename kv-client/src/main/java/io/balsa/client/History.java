@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and manages the cluster's history of changes, which is off by default. If authentication is enabled,
- * {@link #enable}, {@link #disable} and {@link #compact} require {@link ClusterRight#OPERATE}. This class is
- * thread-safe.
+ * {@link #enable}, {@link #disable}, {@link #compact} and {@link #advance} require {@link ClusterRight#OPERATE}. This
+ * class is thread-safe.
  *
  * <pre>{@code
  * client.history().enable();
@@ -217,5 +217,19 @@ public final class History {
      */
     public HistoryStatus compact(long revision, CallOption... options) {
         return calls.await(HistoryCalls.compact(revision, calls.options(options)));
+    }
+
+    /**
+     * Raises the cluster's revision, so that later revisions and fencing tokens exceed those of a system that Balsa
+     * replaces. History may be off. This cannot be undone, and prevents a downgrade of the servers to 0.2.0.
+     *
+     * @param revision the new revision; ignored if the cluster's is already that high
+     * @param options overrides of the client's defaults for this call
+     * @return the new status
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
+    public HistoryStatus advance(long revision, CallOption... options) {
+        return calls.await(HistoryCalls.advance(revision, calls.options(options)));
     }
 }

@@ -84,6 +84,15 @@ final class HistoryCalls {
         return write("disable history", "PUT", HISTORY, "{\"enabled\":false}", options);
     }
 
+    static Calls.Call<HistoryStatus> advance(long revision, CallOptions options) {
+        return write(
+                "advance the revision",
+                "POST",
+                HISTORY + "/advance",
+                "{\"revision\":" + checked(revision) + "}",
+                options);
+    }
+
     static Calls.Call<HistoryStatus> compact(long revision, CallOptions options) {
         return write(
                 "compact history", "POST", HISTORY + "/compact", "{\"revision\":" + checked(revision) + "}", options);

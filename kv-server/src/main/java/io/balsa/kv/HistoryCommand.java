@@ -2,7 +2,7 @@ package io.balsa.kv;
 
 /**
  * Turns the recording of past revisions (history) on or off, or discards part of it. None of these commands changes a
- * key. Only the commands that prepare the store for etcd clients change the revision.
+ * key. Only {@link Advance} and the commands that prepare the store for etcd clients change the revision.
  */
 public sealed interface HistoryCommand extends Command {
     /** The command version that introduced history. */
@@ -14,8 +14,11 @@ public sealed interface HistoryCommand extends Command {
     /** The command version that introduced {@link Stamp}. */
     int FIRST_VERSION_WITH_TIMES = 7;
 
-    /** The command version from which the size limit includes tombstones and record headers. It adds no command. */
+    /** The command version from which the size limit includes tombstones and record headers. */
     int FIRST_VERSION_WITH_OVERHEAD = 8;
+
+    /** The command version that introduced {@link Advance}. */
+    int FIRST_VERSION_WITH_ADVANCE = 8;
 
     <R> R accept(HistoryHandler<R> handler);
 
@@ -104,6 +107,33 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public boolean isProposedByLeader() {
             return true;
+        }
+    }
+
+    /**
+     * Raises the store's revision, unless it is already that high. The skipped revisions have no changes. History may
+     * be on or off.
+     *
+     * @param revision 0 to {@link #REVISION_MAX}; otherwise IllegalArgumentException
+     */
+    record Advance(long revision) implements HistoryCommand {
+        /** Leaves 10^15 revisions below 2^53, up to which JSON parsers that use doubles are exact. */
+        public static final long REVISION_MAX = 8_000_000_000_000_000L;
+
+        public Advance {
+            if (revision < 0 || revision > REVISION_MAX) {
+                throw new IllegalArgumentException("a revision must be 0 to " + REVISION_MAX + ", got " + revision);
+            }
+        }
+
+        @Override
+        public int version() {
+            return FIRST_VERSION_WITH_ADVANCE;
+        }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onAdvance(this);
         }
     }
 
@@ -215,6 +245,8 @@ public sealed interface HistoryCommand extends Command {
         R onEnableForEtcd(EnableForEtcd enable);
 
         R onAdvanceForEtcd(AdvanceForEtcd advance);
+
+        R onAdvance(Advance advance);
 
         R onFreeze(Freeze freeze);
 

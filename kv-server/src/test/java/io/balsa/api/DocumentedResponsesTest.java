@@ -126,6 +126,7 @@ class DocumentedResponsesTest {
             reads.forEach(read -> server.get(read + "revision=now"));
             server.get("/v1/history");
             server.send("POST", compact, now);
+            server.send("POST", "/v1/history/advance", utf8("{\"revision\":1}"));
             server.put("/v1/history", "{\"enabled\":true}");
         };
         server.get("/v1/watch?previous");
@@ -141,6 +142,7 @@ class DocumentedResponsesTest {
         for (byte[] body : List.of(utf8("?"), new byte[2 << 20])) {
             server.send("PUT", "/v1/history", body);
             server.send("POST", compact, body);
+            server.send("POST", "/v1/history/advance", body);
         }
         server.put("/v1/history", "{\"enabled\":false}");
     }

@@ -250,6 +250,8 @@ public final class Cases {
                         "history: revision for a time",
                         client -> "/v1/history/revision?time=" + Instant.now()),
                 Case.of("GET /v1/history", "history: status", "/v1/history"),
+                Case.of("POST /v1/history/advance", "history: a billion revisions", "/v1/history/advance")
+                        .withBody("{\"revision\":1000000000}"),
                 Case.of("POST /v1/history/compact", "history: everything", "/v1/history/compact")
                         .withBody("{\"revision\":\"now\"}"),
                 Case.of("PUT /v1/history", "history: off", "/v1/history").withBody("{\"enabled\":false}"));

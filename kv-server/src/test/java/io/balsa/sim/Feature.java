@@ -19,6 +19,9 @@ enum Feature {
     /** The operator freezes history, as a leader does on a full disk. */
     HISTORY_FREEZE,
 
+    /** The operator raises the revision, as an import from etcd does. */
+    REVISION_ADVANCE,
+
     /** Passwords, and etcd's edits of users and roles. */
     PASSWORDS,
 

@@ -44,6 +44,7 @@ final class HistoryClients {
     private final boolean unlimited;
 
     private final boolean freezes;
+    private final boolean advances;
     private final boolean hasLargeValues;
 
     private @Nullable Listing lastListing;
@@ -59,6 +60,7 @@ final class HistoryClients {
     private HistoryClients(Simulation simulation, SplittableRandom random) {
         this.simulation = simulation;
         this.freezes = simulation.allows(Feature.HISTORY_FREEZE);
+        this.advances = simulation.allows(Feature.REVISION_ADVANCE);
         this.hasLargeValues = simulation.allows(Feature.LARGE_VALUES);
         this.random = random;
         this.operator = new SimulatedCaller(simulation, "history's operator", random);
@@ -92,6 +94,8 @@ final class HistoryClients {
         HistoryCommand command = null;
         if (simulation.healed()) {
             command = enabled ? new HistoryCommand.Disable() : null;
+        } else if (advances && random.nextInt(20) == 0) {
+            command = new HistoryCommand.Advance(randomRecentRevision() + random.nextInt(50));
         } else if (!enabled || random.nextInt(40) == 0) {
             command = unlimited
                     ? new HistoryCommand.Enable(0, 0)

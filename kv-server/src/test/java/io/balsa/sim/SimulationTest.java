@@ -27,6 +27,7 @@ class SimulationTest {
                         "history Disable",
                         "history Compact",
                         "history Freeze",
+                        "history Advance",
                         "history COMPACTED",
                         "list and changes equal a later list",
                         "watch event replayed from history",

@@ -27,7 +27,7 @@ import io.balsa.node.ReadResult;
 import io.balsa.text.Durations;
 import java.nio.ByteBuffer;
 
-/** {@code /v1/history}: shows, enables, disables and compacts history. */
+/** {@code /v1/history}: shows, enables, disables and compacts history, and advances the revision. */
 public final class HistoryService implements Service {
     /**
      * The lowest size limit accepted for history. A smaller number was almost certainly meant in a unit other than
@@ -49,6 +49,12 @@ public final class HistoryService implements Service {
     public void register(Routes routes) {
         routes.get(HISTORY, this::show).requires(RoutePermission.USER).parameters(CONSISTENCY, TIMEOUT);
         routes.put(HISTORY, this::configure)
+                .requires(RoutePermission.OPERATE)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(gateway::redirects);
+        routes.post(HISTORY + "/advance", this::advance)
                 .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .takesBody()
@@ -117,6 +123,23 @@ public final class HistoryService implements Service {
         return millis;
     }
 
+    private void advance(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> write(exchange, advancement(body)));
+    }
+
+    private static HistoryCommand advancement(ByteBuffer body) {
+        JsonBody json = JsonBody.read(body, "a JSON object such as {\"revision\":5000000}", "revision");
+        Long revision = json.number("revision");
+        if (revision == null) {
+            throw json.bad();
+        }
+        if (revision < 0 || revision > HistoryCommand.Advance.REVISION_MAX) {
+            throw new Refused(Problem.badRequest(
+                    "'revision' must be from 0 to " + HistoryCommand.Advance.REVISION_MAX + ", not " + revision));
+        }
+        return new HistoryCommand.Advance(revision);
+    }
+
     private void compact(Exchange exchange) {
         exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> write(exchange, compaction(body)));
     }
@@ -141,7 +164,7 @@ public final class HistoryService implements Service {
                     Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
         authorizer.requireOperator(exchange, () -> {
-            if (command instanceof HistoryCommand.Enable) {
+            if (command instanceof HistoryCommand.Enable || command instanceof HistoryCommand.Advance) {
                 propose(exchange, command);
             } else {
                 proposeIfEnabled(exchange, command);
@@ -195,7 +218,7 @@ public final class HistoryService implements Service {
         if (command instanceof HistoryCommand.Compact compact) {
             return "revision " + (compact.revision() == Query.At.NOW ? "now" : Long.toString(compact.revision()));
         }
-        return "off";
+        return command instanceof HistoryCommand.Advance advance ? "revision " + advance.revision() : "off";
     }
 
     private static void send(Exchange exchange, HistoryStatus status, long revision) {

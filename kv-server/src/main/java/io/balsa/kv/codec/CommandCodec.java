@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 31 to 33        etcd leases (LeaseCodec)
  *                  kind:1 = 34 and 35       history (HistoryCodec)
  *                  kind:1 = 36 to 42        edits of users and roles (AccessEditCodec)
- *                  kind:1 = 43              history (HistoryCodec)
+ *                  kind:1 = 43 and 44       history (HistoryCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -188,7 +188,7 @@ public final class CommandCodec {
     /** Encodes a command's body after {@code head}, which holds the version and the enclosing wrappers. */
     private static final class Encoder implements Command.Handler<ByteBuffer> {
         /** The encoders, indexed by command version. Index 0 is unused. */
-        static final Encoder[] BY_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7)};
+        static final Encoder[] BY_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8)};
 
         private final byte[] head;
 
@@ -347,6 +347,7 @@ public final class CommandCodec {
                     HistoryCodec.TRIM,
                     HistoryCodec.ENABLE_FOR_ETCD,
                     HistoryCodec.ADVANCE_FOR_ETCD,
+                    HistoryCodec.ADVANCE,
                     HistoryCodec.FREEZE,
                     HistoryCodec.STAMP -> HistoryCodec.read(kind, in);
             default ->

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
  *   kind:1 = 34  AdvanceForEtcd
  *   kind:1 = 35  Freeze
  *   kind:1 = 43  Stamp    timeMillis:8
+ *   kind:1 = 44  Advance  revision:8
  * </pre>
  */
 final class HistoryCodec {
@@ -28,6 +29,7 @@ final class HistoryCodec {
     static final byte ADVANCE_FOR_ETCD = 34;
     static final byte FREEZE = 35;
     static final byte STAMP = 43;
+    static final byte ADVANCE = 44;
 
     private HistoryCodec() {}
 
@@ -51,6 +53,11 @@ final class HistoryCodec {
         @Override
         public ByteBuffer onAdvanceForEtcd(HistoryCommand.AdvanceForEtcd advance) {
             return out.put(ADVANCE_FOR_ETCD);
+        }
+
+        @Override
+        public ByteBuffer onAdvance(HistoryCommand.Advance advance) {
+            return out.put(ADVANCE).putLong(advance.revision());
         }
 
         @Override
@@ -87,6 +94,7 @@ final class HistoryCodec {
             case TRIM -> new HistoryCommand.Trim(in.getInt());
             case ENABLE_FOR_ETCD -> new HistoryCommand.EnableForEtcd();
             case ADVANCE_FOR_ETCD -> new HistoryCommand.AdvanceForEtcd();
+            case ADVANCE -> new HistoryCommand.Advance(in.getLong());
             case FREEZE -> new HistoryCommand.Freeze();
             case STAMP -> new HistoryCommand.Stamp(in.getLong());
             case DISABLE -> new HistoryCommand.Disable();

@@ -228,6 +228,14 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     }
 
     @Override
+    public Outcome onAdvance(HistoryCommand.Advance advance) {
+        if (advance.revision() > revision.last()) {
+            revision.skip(advance.revision() - revision.last());
+        }
+        return changed();
+    }
+
+    @Override
     public Outcome onFreeze(HistoryCommand.Freeze freeze) {
         if (enabled) {
             freeze();

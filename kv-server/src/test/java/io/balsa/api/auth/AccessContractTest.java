@@ -39,6 +39,7 @@ class AccessContractTest {
             Map.entry("POST /v1/cluster/members", "{\"id\":\"n4\",\"raftAddress\":\"127.0.0.1:9084\"}"),
             Map.entry("PUT /v1/access", "{\"enabled\":true}"),
             Map.entry("PUT /v1/history", "{\"enabled\":false}"),
+            Map.entry("POST /v1/history/advance", "{\"revision\":1}"),
             Map.entry("POST /v1/history/compact", "{\"revision\":1}"),
             Map.entry("PUT /v1/roles/{name}", "{}"),
             Map.entry("PUT /v1/users/{name}", "{\"roles\":[]}"));

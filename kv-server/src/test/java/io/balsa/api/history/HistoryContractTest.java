@@ -50,6 +50,10 @@ class HistoryContractTest {
         return server.send("POST", "/v1/history/compact", utf8("{\"revision\":" + revision + "}"));
     }
 
+    private static Answer advance(Object revision) {
+        return server.send("POST", "/v1/history/advance", utf8("{\"revision\":" + revision + "}"));
+    }
+
     private static String cursor(String target) {
         return "&cursor=" + server.get(target).json().path("cursor").asText();
     }
@@ -330,5 +334,25 @@ class HistoryContractTest {
             assertThat(compact(revision).code()).isEqualTo("bad_request");
         }
         assertThat(server.delete("/v1/kv/a?revision=1").code()).isEqualTo("bad_request");
+    }
+
+    @Test
+    void advancingRaisesTheRevisionButNeverLowersIt() {
+        long before = put("advanced", "old");
+        assertThat(advance(before + 100).json().path("revision").asLong()).isEqualTo(before + 100);
+        assertThat(advance(before).json().path("revision").asLong()).isEqualTo(before + 100);
+        assertThat(put("advanced", "new")).isEqualTo(before + 101);
+        assertThat(server.get("/v1/kv/advanced?revision=" + (before + 50))
+                        .json()
+                        .path("value")
+                        .asText())
+                .isEqualTo("old");
+
+        server.put("/v1/history", OFF);
+        assertThat(advance(before + 200).json().path("enabled").asBoolean()).isFalse();
+        assertThat(put("advanced", "newer")).isEqualTo(before + 201);
+        for (Object invalid : List.of(-1, "null", "\"now\"", HistoryCommand.Advance.REVISION_MAX + 1)) {
+            assertThat(advance(invalid).status()).as("%s", invalid).isEqualTo(400);
+        }
     }
 }

@@ -70,6 +70,7 @@ class EveryCommandTest {
             new HistoryCommand.Enable(10, 1_000),
             new HistoryCommand.EnableForEtcd(),
             new HistoryCommand.AdvanceForEtcd(),
+            new HistoryCommand.Advance(9),
             new HistoryCommand.Freeze(),
             new HistoryCommand.Stamp(10),
             new HistoryCommand.Disable(),

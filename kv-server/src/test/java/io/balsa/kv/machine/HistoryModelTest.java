@@ -181,6 +181,7 @@ class HistoryModelTest {
                     new HistoryCommand.Compact(Math.max(Query.At.NOW, model.revision() + 3 - random.nextInt(60)));
                 case 22, 23, 24, 25 -> new HistoryCommand.Trim(random.nextInt(600));
                 case 27 -> new HistoryCommand.Freeze();
+                case 28 -> new HistoryCommand.Advance(Math.max(0, model.revision() + random.nextInt(-3, 8)));
                 case 26 -> new Command.Put(hot, ByteBuffer.allocate(random.nextInt(40_000)), Precondition.NONE, false);
                 default -> {
                     if (kind < 50) {

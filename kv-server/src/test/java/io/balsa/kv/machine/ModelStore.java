@@ -123,6 +123,11 @@ final class ModelStore {
             applyAllowed(new HistoryCommand.Enable(0, 0), hasCaller, user);
             revision += history.status().changesAfter() >= revision ? 1 : 0;
         }
+        if (command instanceof HistoryCommand.Advance advance) {
+            while (revision < advance.revision()) {
+                endRevision(++revision);
+            }
+        }
         if (command instanceof HistoryCommand historyCommand) {
             Outcome outcome = history.apply(historyCommand, revision);
             history.record(revision, keys);

@@ -27,15 +27,26 @@ final class JoinGuardTest {
             "GET (/v1/(status|access|limits|cluster.*)|/livez|/readyz|/metrics|/version|/|/ui.*|/openapi.yaml)");
 
     private static final Map<String, String> BODIES = Map.of(
-            "POST /v1/txn", "{\"then\":[{\"get\":{\"key\":\"k\"}}]}",
-            "POST /v1/batch", "{\"operations\":[{\"op\":\"get\",\"key\":\"k\"}]}",
-            "POST /v1/leases", "{\"ttl\":\"30s\"}",
-            "POST /v1/locks/{name}", "{\"ttl\":\"30s\"}",
-            "POST /v1/cluster/members", "{\"id\":\"n2\",\"raftAddress\":\"OWN_ADDRESS\"}",
-            "PUT /v1/users/{name}", "{\"roles\":[]}",
-            "PUT /v1/access", "{\"enabled\":true}",
-            "PUT /v1/history", "{\"enabled\":true}",
-            "POST /v1/history/compact", "{\"revision\":\"now\"}");
+            "POST /v1/txn",
+            "{\"then\":[{\"get\":{\"key\":\"k\"}}]}",
+            "POST /v1/batch",
+            "{\"operations\":[{\"op\":\"get\",\"key\":\"k\"}]}",
+            "POST /v1/leases",
+            "{\"ttl\":\"30s\"}",
+            "POST /v1/locks/{name}",
+            "{\"ttl\":\"30s\"}",
+            "POST /v1/cluster/members",
+            "{\"id\":\"n2\",\"raftAddress\":\"OWN_ADDRESS\"}",
+            "PUT /v1/users/{name}",
+            "{\"roles\":[]}",
+            "PUT /v1/access",
+            "{\"enabled\":true}",
+            "PUT /v1/history",
+            "{\"enabled\":true}",
+            "POST /v1/history/advance",
+            "{\"revision\":1}",
+            "POST /v1/history/compact",
+            "{\"revision\":\"now\"}");
 
     private static final Map<String, String> PARAMETERS = Map.of(
             "PUT /v1/kv", "key=k",
