@@ -48,6 +48,12 @@ check() {
 
 expect_equal() { [[ $1 == "$2" ]] || fail "${FUNCNAME[1]}: expected '$2', got '$1'"; }
 
+# is_rejected TEXT COMMAND...: whether the command fails with TEXT in its output.
+is_rejected() {
+  local output
+  ! output=$("${@:2}" 2>&1) && [[ $output == *"$1"* ]]
+}
+
 # await COMMAND...: repeats the command until it succeeds.
 await() {
   local end=$((SECONDS + TIMEOUT_SECONDS))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,21 @@ public record JsonObject(Map<String, Object> values) {
     /** Returns whether the array {@code name} has this text as an element. */
     public boolean contains(String name, String element) {
         return values.get(name) instanceof List<?> items && items.contains(element);
+    }
+
+    /** Returns the scalar elements of the array {@code name}. */
+    public List<String> texts(String name) {
+        return values.get(name) instanceof List<?> items
+                ? items.stream()
+                        .filter(String.class::isInstance)
+                        .map(String.class::cast)
+                        .toList()
+                : List.of();
+    }
+
+    /** Decodes a base64 field, which is empty if it is absent. Throws IllegalArgumentException if it is malformed. */
+    public byte[] base64(String name) {
+        return Base64.getDecoder().decode(text(name));
     }
 
     public JsonObject object(String name) {

@@ -34,6 +34,10 @@ public abstract class ClientCommand implements Callable<Integer> {
         return Objects.requireNonNull(spec).commandLine();
     }
 
+    protected final ClientOptions clientOptions() {
+        return options;
+    }
+
     protected final boolean json() {
         return options.json();
     }

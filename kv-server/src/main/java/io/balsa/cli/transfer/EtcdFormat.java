@@ -2,6 +2,7 @@ package io.balsa.cli.transfer;
 
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class EtcdFormat {
     private final Entry.Sink sink;
     private boolean hasKeys;
     private boolean hasValues;
+    private long revision;
 
     EtcdFormat(JsonInput in, Entry.Sink sink) {
         this.in = in;
@@ -44,6 +46,11 @@ final class EtcdFormat {
         }
     }
 
+    /** Returns the highest revision that was read, or 0. */
+    long revision() {
+        return revision;
+    }
+
     /** Reads one range response, and returns whether etcd had more keys in the range. */
     private boolean readResponse(@Nullable String firstField) throws IOException {
         boolean more = false;
@@ -51,7 +58,7 @@ final class EtcdFormat {
         boolean listed = false;
         for (String name = firstField; name != null; name = in.nextField()) {
             switch (name) {
-                case "header" -> in.skipValue();
+                case "header" -> readHeader();
                 case "more" -> more = in.isAt(JsonToken.VALUE_TRUE);
                 case "count" -> counted = in.isNonZero();
                 case "kvs" -> {
@@ -71,6 +78,25 @@ final class EtcdFormat {
         return more;
     }
 
+    private void readHeader() throws IOException {
+        in.expect(JsonToken.START_OBJECT, "an object in \"header\"");
+        for (String name = in.nextField(); name != null; name = in.nextField()) {
+            if (name.equals("revision")) {
+                readRevision();
+            } else {
+                in.skipValue();
+            }
+        }
+    }
+
+    private void readRevision() throws IOException {
+        BigInteger found = new BigInteger(in.integer());
+        if (found.signum() < 0 || found.compareTo(BigInteger.valueOf(RevisionFloor.ETCD_REVISION_MAX)) > 0) {
+            throw in.invalid("a revision must be from 0 to " + RevisionFloor.ETCD_REVISION_MAX);
+        }
+        revision = Math.max(revision, found.longValue());
+    }
+
     private void readEntry() throws IOException {
         in.expect(JsonToken.START_OBJECT, "an object in \"kvs\"");
         Entry.Position position = in.newEntry(in.line());
@@ -82,7 +108,8 @@ final class EtcdFormat {
                 case "key" -> key = in.base64();
                 case "value" -> value = in.base64();
                 case "lease" -> leased = in.isNonZero();
-                case "create_revision", "mod_revision", "version" -> in.skipValue();
+                case "mod_revision" -> readRevision();
+                case "create_revision", "version" -> in.skipValue();
                 // A misspelled "value" would otherwise be imported as an empty value.
                 default -> throw in.invalid("unknown field \"" + name + "\" in an etcd key");
             }

@@ -11,13 +11,14 @@ final class FileOptions {
             names = "--leased",
             paramLabel = "skip|permanent|TTL",
             converter = LeasePolicy.Converter.class,
-            description = "How to import keys that had a lease: skip them, make them permanent, or give each a new"
-                    + " TTL such as 10m. Default: skip")
+            description =
+                    "How to import a file's keys that had a lease: skip them, make them permanent, or give each a new"
+                            + " TTL such as 10m. Default: skip")
     LeasePolicy leased = LeasePolicy.SKIP;
 
     @Option(
             names = "--skip-oversized",
-            description = "Skip and list entries whose key or value is too large, instead of rejecting the file.")
+            description = "Skip and list entries whose key or value is too large, instead of failing.")
     boolean skipOversized;
 
     @Option(

@@ -1,5 +1,6 @@
 package io.balsa.cli.transfer;
 
+import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -7,14 +8,18 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.NotAppliedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -27,29 +32,36 @@ import picocli.CommandLine.ParentCommand;
             "Import keys from Balsa, etcd or Consul.",
             "Reads the output of 'balsa export', 'etcdctl get -w json' or 'consul kv export'. Nothing is written if"
                     + " the file is invalid, or if a key already has a different value. An import is not atomic;"
-                    + " after an interruption, run it again."
+                    + " after an interruption, run it again.",
+            "With the URL of a running etcd, it also copies leases, users and roles, and then compares both sides. Every"
+                    + " import from etcd raises Balsa's revision above etcd's, and discards older history."
         },
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa import config.jsonl --dry-run",
-            "  etcdctl get '' --prefix -w json | balsa import -",
+            "  balsa import http://etcd1:2379 --target http://balsa1:2379",
             "  consul kv export app/ | balsa import - --overwrite",
             "",
-            "Exit codes: 0 success, 2 usage error or invalid file, 3 keys with different values exist,"
+            "Exit codes: 0 success, 2 usage error or invalid file, 3 a conflict, or etcd changed,"
                     + " 4 or 5 the import stopped early."
         })
 public final class ImportCommand extends ClientCommand {
     private static final int CONFLICTS_SHOWN_MAX = 10;
     private static final String NOTHING_WRITTEN = "; nothing was written";
     private static final String CHOICES = "use --overwrite to replace such keys, or --skip-existing to keep them";
+    private static final String ETCD_OPTIONS = "etcd";
+    private static final List<String> FILE_OPTIONS =
+            List.of("--skip-existing", "--leased", "--allow-empty-values", "--keep-revision");
 
     @ParentCommand
     private @Nullable StandardStreams streams;
 
-    @Parameters(paramLabel = "FILE", description = "File to import, or - for standard input.")
+    @Parameters(
+            paramLabel = "FILE|URL",
+            description = "File to import, - for standard input, or the URL of an etcd server.")
     private String name = "";
 
-    @Option(names = "--dry-run", description = "Validate the file and list the changes without writing them.")
+    @Option(names = "--dry-run", description = "Validate the input and list the changes without writing them.")
     private boolean dryRun;
 
     @Option(names = "--overwrite", description = "Replace existing keys that have a different value.")
@@ -58,8 +70,16 @@ public final class ImportCommand extends ClientCommand {
     @Option(names = "--skip-existing", description = "Keep existing keys that have a different value.")
     private boolean skipExisting;
 
+    @Option(
+            names = "--keep-revision",
+            description = "For a file from etcd: neither raise Balsa's revision nor discard its history.")
+    private boolean keepRevision;
+
     @Mixin
     private final FileOptions selection = new FileOptions();
+
+    @Mixin(name = ETCD_OPTIONS)
+    private final EtcdOptions etcd = new EtcdOptions();
 
     private int conflictsShown;
 
@@ -69,14 +89,37 @@ public final class ImportCommand extends ClientCommand {
             throw new IllegalArgumentException("--overwrite and --skip-existing cannot be combined");
         }
         Progress progress = new Progress(line().getErr());
+        if (name.startsWith("http://") || name.startsWith("https://")) {
+            rejectOptions(FILE_OPTIONS, "a file");
+            return migrate(client, progress);
+        }
+        CommandSpec etcdOptions =
+                Objects.requireNonNull(line().getCommandSpec().mixins().get(ETCD_OPTIONS));
+        rejectOptions(etcdOptions.optionsMap().keySet(), "a running etcd, whose URL starts with http:// or https://");
         try (ImportFile file = new ImportFile(selection, progress, this::warn)) {
             try (InputStream in = open()) {
                 file.load(in);
             } catch (InvalidFileException invalid) {
                 throw new IllegalArgumentException(source() + ": " + invalid.getMessage(), invalid);
             }
-            return importKeys(file, new KeyImporter(client, selection.leased, overwrite), progress);
+            return importKeys(file, client, progress);
         }
+    }
+
+    private void rejectOptions(Collection<String> options, String source) {
+        for (String option : options) {
+            if (line().getParseResult().hasMatchedOption(option)) {
+                throw new IllegalArgumentException(option + " applies only to " + source);
+            }
+        }
+    }
+
+    private int migrate(BalsaClient client, Progress progress) throws IOException {
+        EtcdApi target = etcd.target(clientOptions());
+        Migration.Choices choices = new Migration.Choices(
+                selection.prefix, selection.skipOversized, etcd.skipUsers, overwrite, etcd.deleteExtra);
+        MigrationReport report = new MigrationReport(this::print, progress, dryRun);
+        return new Migration(etcd.source(name, clientOptions()), target, client, choices, report, this::warn).run();
     }
 
     private InputStream open() throws IOException {
@@ -96,7 +139,8 @@ public final class ImportCommand extends ClientCommand {
         return name.equals("-") ? "standard input" : name;
     }
 
-    private int importKeys(ImportFile file, KeyImporter importer, Progress progress) throws IOException {
+    private int importKeys(ImportFile file, BalsaClient client, Progress progress) throws IOException {
+        KeyImporter importer = new KeyImporter(client, selection.leased, overwrite);
         int total = file.size();
         Pass plan = Pass.run(file, importer::compare, (entry, action, done) -> {
             progress.update("keys compared", done, total);
@@ -111,6 +155,9 @@ public final class ImportCommand extends ClientCommand {
         }
         if (hasConflicts(plan)) {
             return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
+        }
+        if (file.etcdRevision() > 0 && !keepRevision) {
+            raiseRevision(new RevisionFloor(file.etcdRevision()), client);
         }
         if (dryRun) {
             return ExitCodes.OK;
@@ -128,6 +175,20 @@ public final class ImportCommand extends ClientCommand {
         return hasConflicts(result)
                 ? conflict(result, ", written by another client during the import; all other keys were imported")
                 : ExitCodes.OK;
+    }
+
+    private void raiseRevision(RevisionFloor floor, BalsaClient client) throws IOException {
+        if (!dryRun) {
+            try {
+                floor.apply(client);
+            } catch (NotAppliedException rejected) {
+                throw new IOException(
+                        rejected.getMessage()
+                                + "; no key was written; to import without raising the revision above etcd's, use --keep-revision",
+                        rejected);
+            }
+        }
+        warn(floor.describe(dryRun));
     }
 
     private boolean hasConflicts(Pass pass) {

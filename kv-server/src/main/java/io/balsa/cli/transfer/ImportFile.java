@@ -42,6 +42,7 @@ final class ImportFile implements Closeable {
     private long otherPrefix;
     private long leased;
     private long oversized;
+    private long etcdRevision;
 
     ImportFile(FileOptions options, Progress progress, Consumer<String> warnings) throws IOException {
         this.options = options;
@@ -88,7 +89,9 @@ final class ImportFile implements Closeable {
         String field = in.nextField();
         if (field != null && EtcdFormat.FIELDS.contains(field)) {
             format = "etcd";
-            new EtcdFormat(in, this::add).read(field, options.allowEmptyValues);
+            EtcdFormat etcd = new EtcdFormat(in, this::add);
+            etcd.read(field, options.allowEmptyValues);
+            etcdRevision = etcd.revision();
         } else {
             format = "balsa";
             new BalsaFormat(in, this::add).read(line, field);
@@ -139,7 +142,10 @@ final class ImportFile implements Closeable {
         String problem =
                 entry.describe() + ": the " + part + " has " + bytes.length + " bytes, and the limit is " + limit;
         if (!options.skipOversized) {
-            throw new InvalidFileException(problem + "; use --skip-oversized to import the other keys");
+            String alternative = format.equals("etcd") && part.equals("value")
+                    ? "; an import from etcd's URL keeps values of up to 1.5 MiB"
+                    : "";
+            throw new InvalidFileException(problem + alternative + "; use --skip-oversized to import the other keys");
         }
         warnings.accept("skipping " + problem);
         oversized++;
@@ -162,6 +168,11 @@ final class ImportFile implements Closeable {
     /** Returns {@code balsa}, {@code etcd} or {@code consul}. */
     String format() {
         return format;
+    }
+
+    /** Returns etcd's revision, or 0 if the file is not from etcd or names none. */
+    long etcdRevision() {
+        return etcdRevision;
     }
 
     /** Returns the number of distinct keys to import. */
