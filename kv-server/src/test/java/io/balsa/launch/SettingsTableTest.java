@@ -44,6 +44,14 @@ final class SettingsTableTest {
     @TempDir
     Path directory;
 
+    private static List<String> settings() {
+        return new CommandLine(new ServerCommand())
+                .getCommandSpec().options().stream()
+                        .map(OptionSpec::longestName)
+                        .filter(name -> !NOT_SETTINGS.contains(name))
+                        .toList();
+    }
+
     /** Returns the first word of each cell, by setting. */
     private static Map<String, List<String>> table() throws IOException {
         Map<String, List<String>> table = new LinkedHashMap<>();
@@ -58,6 +66,9 @@ final class SettingsTableTest {
                         .matcher(cells[0])
                         .results()
                         .forEach(name -> table.put(name.group(), effects));
+                if (cells[0].equals("| All other settings")) {
+                    settings().forEach(name -> table.putIfAbsent(name, effects));
+                }
             }
         }
         return table;
@@ -65,11 +76,7 @@ final class SettingsTableTest {
 
     @Test
     void everyServerOptionIsInTheDocumentedSettingsTableAndHasASampleValue() throws IOException {
-        List<String> settings = new CommandLine(new ServerCommand())
-                .getCommandSpec().options().stream()
-                        .map(OptionSpec::longestName)
-                        .filter(name -> !NOT_SETTINGS.contains(name))
-                        .toList();
+        List<String> settings = settings();
         assertThat(table().keySet())
                 .as("rows of docs/operating/configure.md")
                 .containsExactlyInAnyOrderElementsOf(settings);
