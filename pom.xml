@@ -510,6 +510,9 @@
       <properties>
         <japicmp.skip>true</japicmp.skip>
         <maven.test.skip>true</maven.test.skip>
+        <!-- Javadoc uses the class path, because it cannot combine the sources with the packaged modules. -->
+        <legacyMode>true</legacyMode>
+        <detectOfflineLinks>false</detectOfflineLinks>
       </properties>
       <build>
         <!-- Separate, so that it does not replace classes that running tests use. -->

@@ -5,7 +5,7 @@
  *
  * <p>Everything that a server holds for a client has an owner. It is either cut to a small bound where it enters, or
  * charged to a budget until it is released. While a budget is scarce, clients that hold a part of it without making
- * progress lose it. {@code docs/reference/limits.md} lists every stage with its test.
+ * progress lose it. {@code docs/internals/flow-control.md} lists every stage with its test.
  */
 @NullMarked
 package io.balsa.admission;
