@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.NotAppliedException;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.tls.TestAuthority;
@@ -24,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -244,6 +248,44 @@ final class TlsContractTest {
             return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
                     .getSubjectX500Principal()
                     .getName();
+        }
+    }
+
+    /** In TLS 1.3, the client completes its side of a handshake even if the server has already closed the connection. */
+    @Test
+    @Tag("slow")
+    void clientThatStallsInTheHandshakeSendsItsWriteOnANewConnection() throws Exception {
+        TlsPort tls = tls(false, false);
+        X509TrustManager stalling = new X509TrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String type) {
+                await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() -> tls.failed() > 0);
+            }
+
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String type) {
+                throw new AssertionError("used only by a client");
+            }
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return new X509Certificate[0];
+            }
+        };
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new X509TrustManager[] {stalling}, null);
+        try (BalsaClient client = BalsaClient.builder()
+                .endpoints("https://localhost:" + serve(tls))
+                .sslContext(context)
+                .discovery(false)
+                .connectTimeout(Duration.ofSeconds(3))
+                .deadline(Duration.ofMinutes(2))
+                .build()) {
+            // This write is never sent twice, so only a response can make its outcome known.
+            assertThatThrownBy(() -> client.access().newToken("missing"))
+                    .isInstanceOfSatisfying(
+                            NotAppliedException.class,
+                            rejected -> assertThat(rejected.code()).isEqualTo("user_not_found"));
         }
     }
 }

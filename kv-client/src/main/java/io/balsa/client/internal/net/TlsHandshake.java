@@ -13,10 +13,14 @@ import javax.net.ssl.SSLEngine;
 
 /** Performs the TLS handshake on a new channel, within the connect timeout. Confined to the event loop. */
 final class TlsHandshake {
+    /** Slightly less than the five seconds after which a server abandons a handshake. */
+    private static final long STALLED_MILLIS = 4_000;
+
     private final Channel channel;
     private final SSLEngine engine;
     private final UnaryOperator<Throwable> explained;
     private final long endNanos;
+    private final long stalledAtNanos;
     private boolean hasFailed;
 
     /** Creates a handshake that converts its failures into descriptive exceptions with {@code explained}. */
@@ -25,6 +29,8 @@ final class TlsHandshake {
         this.engine = engine;
         this.explained = explained;
         this.endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(connectMillisMax);
+        this.stalledAtNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(connectMillisMax, STALLED_MILLIS));
     }
 
     /**
@@ -48,15 +54,24 @@ final class TlsHandshake {
         long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
         tls.setHandshakeTimeoutMillis(Math.max(1, left)); // 0 would disable the timeout.
         tls.handshakeFuture().addListener(end -> {
-            if (end.isSuccess()) {
+            if (end.isSuccess() && !hasStalled()) {
                 usable.setSuccess(channel);
             } else {
                 hasFailed = true;
                 var unused = channel.close();
-                usable.setFailure(explained.apply(end.cause()));
+                usable.setFailure(explained.apply(
+                        end.isSuccess() ? new IOException("the TLS handshake timed out") : end.cause()));
             }
         });
         channel.pipeline().addFirst(tls, new Failures());
+    }
+
+    /**
+     * Returns whether the server may have abandoned the handshake. The timeout cannot fire while the event loop is busy,
+     * as in a new JVM on a loaded machine. TLS 1.3 then reports success, and a write would get an unknown outcome.
+     */
+    private boolean hasStalled() {
+        return System.nanoTime() - stalledAtNanos > 0;
     }
 
     /**
