@@ -74,11 +74,20 @@ final class RunServerTest {
 
     /** Systemd, for one, takes any other code for a failure. */
     @Test
-    void sigtermExitsWithZero() throws Exception {
+    void sighupIsIgnoredAndSigtermExitsWithZero() throws Exception {
         ServerProcess server = start("n1", directory.resolve("n1"), "--http", "127.0.0.1:0", "--raft", "127.0.0.1:0");
         awaitServing(server);
+        if (!inheritsIgnoredSighup()) {
+            server.signal("HUP");
+            await().atMost(SERVES_MAX).until(() -> server.logged().contains("ignored SIGHUP"));
+        }
         assertThat(server.terminate()).isZero();
         assertThat(server.logged()).contains("n1 has shut down");
+    }
+
+    /** Returns whether the tests run under {@code nohup}, where a child JVM never sees the signal. */
+    private static boolean inheritsIgnoredSighup() throws IOException, InterruptedException {
+        return new ProcessBuilder("sh", "-c", "kill -HUP $$").start().waitFor() == 0;
     }
 
     /** On any free port, and on every address of the machine. */

@@ -168,7 +168,7 @@ public final class ServerProcess {
         }
     }
 
-    private void signal(String name) {
+    void signal(String name) {
         try {
             if (!Signals.send(name, pid())) {
                 throw new AssertionError("kill -" + name + " " + id + " failed");
