@@ -17,6 +17,9 @@ final class FrameReader {
     /** The first byte of a TLS connection (RFC 8446, 5.1). No valid frame length starts with it. */
     private static final int TLS_HANDSHAKE_BYTE = 22;
 
+    /** The letters {@code HTTP}, which start a response, read as a frame length. */
+    private static final int HTTP_RESPONSE = 0x48545450;
+
     private int lengthMax;
     private byte[] bytes = new byte[INITIAL_CAPACITY_BYTES];
     private int start;
@@ -52,6 +55,9 @@ final class FrameReader {
         int length = unread.getInt();
         if (length >>> 24 == TLS_HANDSHAKE_BYTE) {
             throw new MalformedFrameException("received a TLS handshake, but this server uses plain text");
+        }
+        if (length == HTTP_RESPONSE) {
+            throw new MalformedFrameException("this is an HTTP port; use the server's Raft address (--raft)");
         }
         if (length < Frame.HEADER_BYTES - Frame.PREFIX_BYTES || length > lengthMax) {
             throw new MalformedFrameException("invalid frame length of " + Integer.toUnsignedString(length)

@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -250,5 +251,11 @@ final class MessageCodecTest {
         // The reader's memory is used again: what was decoded from it must not change.
         reader.add(Buffer.buffer(new byte[frame.length]));
         assertThat(decoded).isEqualTo(message);
+    }
+
+    @Test
+    void httpResponseIsReportedAsTheWrongPort() {
+        assertThatThrownBy(() -> decodeAll("HTTP/1.1 400".getBytes(StandardCharsets.US_ASCII)))
+                .hasMessageContaining("this is an HTTP port");
     }
 }
