@@ -27,6 +27,22 @@ public final class Manual {
     /** Captures the text, path and fragment of a relative link. */
     private static final Pattern LINK = Pattern.compile("!?\\[([^\\[\\]]*)]\\(([^)#:\\s]+)([^):\\s]*)\\)");
 
+    /** Becomes the README's first section, because the others use scripts that are not in the archive. */
+    private static final String QUICK_START = """
+            ## Run from this archive
+
+            You need Linux and Java 17 or later. In this directory:
+
+            ```
+            bin/balsa server --id n1 --data-dir data      # a single server on port 8081, until Ctrl-C
+            bin/balsa put color blue                      # in a second terminal
+            bin/balsa get color
+            ```
+
+            Continue with [Install and run](docs/operating/install.md). The commands below need a clone of the source repository.
+
+            """;
+
     public static void main(String[] args) throws IOException {
         Path repository = Path.of(args[0]).toRealPath();
         Path output = Files.createDirectories(Path.of(args[1]));
@@ -39,7 +55,11 @@ public final class Manual {
                 Path copy = output.resolve(page);
                 Files.createDirectories(copy.getParent());
                 if (page.toString().endsWith(".md")) {
-                    Matcher links = LINK.matcher(Files.readString(source));
+                    String text = Files.readString(source);
+                    if (name.equals("README.md")) {
+                        text = text.replaceFirst("(?m)^(?=## )", QUICK_START);
+                    }
+                    Matcher links = LINK.matcher(text);
                     Files.writeString(copy, links.replaceAll(link -> Matcher.quoteReplacement(adapt(page, link))));
                 } else if (Files.isRegularFile(source)) {
                     Files.copy(source, copy);
@@ -55,7 +75,8 @@ public final class Manual {
         }
         for (Map.Entry<String, String> packaged : PACKAGED.entrySet()) {
             if (target.startsWith(packaged.getKey())) {
-                String path = packaged.getValue() + target.toString().substring(packaged.getKey().length());
+                String path = packaged.getValue()
+                        + target.toString().substring(packaged.getKey().length());
                 return "[" + link.group(1) + "](" + "../".repeat(page.getNameCount() - 1) + path + link.group(3) + ")";
             }
         }
