@@ -1,4 +1,4 @@
-/** Keys that are not valid UTF-8. */
+/** Keys that are not valid UTF-8, or differ only in spaces. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';
@@ -8,7 +8,9 @@ import { ask, put, urlOf, valueOf } from './cluster.js';
 export async function checkBinaryKeys(server) {
   await ask(server, 'PUT', '/v1/kv/raw/%C3%A9%FF/a%FE', 'old');
   await put('raw/é\ufffd/a\ufffd', 'other');
+  await put('raw/db ', 'spaced');
   const { page, close } = await open(`${urlOf(server)}/ui/#keys?prefix=raw/`);
+  await page.locator('.keys').getByRole('link', { name: 'db␣' }).waitFor();
   await page.getByRole('link', { name: 'é‹FF›/' }).click();
   await page.locator('.keys').getByRole('link', { name: 'a‹FE›' }).click();
   await page.getByRole('button', { name: 'Edit' }).click();

@@ -87,5 +87,5 @@ export async function checkVersions(server) {
  */
 async function isTimeOfNewestVersion(server, shown) {
   const { items } = await ask(server, 'GET', `/v1/versions?key=${KEY}`);
-  assert.equal(shown.slice(-8), new Date(items[0].time).toLocaleTimeString('en-GB', { timeZone: ZONE }));
+  assert.equal(shown.slice(-12), new Date(items[0].time).toLocaleTimeString('en-GB', { timeZone: ZONE, hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3 }));
 }

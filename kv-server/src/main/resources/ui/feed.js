@@ -3,7 +3,7 @@
 import { Refused } from './api.js';
 import { changes } from './changes.js';
 import { el, text } from './dom.js';
-import { line, number, time } from './format.js';
+import { keyName, number, time } from './format.js';
 import { linkTo } from './place.js';
 import { preview } from './value.js';
 
@@ -55,7 +55,7 @@ function entry(change, prefix) {
     'li', { class: change.type },
     el('time', {}, time(new Date())),
     el('span', { class: 'what' }, what),
-    el('a', { href: linkTo('keys', { prefix, key: change.key }) }, line(change.key, 120)),
+    el('a', { href: linkTo('keys', { prefix, key: change.key }) }, keyName(change.key, 120)),
     el('span', { class: 'preview' }, change.type === 'put' ? preview(change) : ''),
   );
 }

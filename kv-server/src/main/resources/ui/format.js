@@ -65,6 +65,15 @@ export function time(date) {
 }
 
 /**
+ * Formats a version's time with milliseconds. Without them, it would select an earlier version on the command line.
+ *
+ * @param {Date} date
+ */
+export function exactTime(date) {
+  return `${time(date)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
+}
+
+/**
  * A stored text in one line. Characters that would be invisible, or would change the order of those around them, are shown by their number.
  *
  * @param {string} stored
@@ -77,6 +86,16 @@ export function line(stored, most = 500) {
     const code = point >= 0xdc80 && point <= 0xdcff ? point & 0xff : point; // A byte of a binary key.
     return code === 10 ? '↵' : code === 9 ? '⇥' : `‹${code.toString(16).toUpperCase().padStart(2, '0')}›`;
   });
+}
+
+/**
+ * Formats a key, prefix or lock name like {@link line}, and marks the spaces that a browser would hide.
+ *
+ * @param {string} stored
+ * @param {number} [most] characters
+ */
+export function keyName(stored, most) {
+  return line(stored, most).replace(/^ +| +$| {2,}/g, (spaces) => '␣'.repeat(spaces.length));
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
-import { bytes, line, number } from './format.js';
+import { bytes, keyName, number } from './format.js';
 import { keyEditor } from './key-editor.js';
 import { KeyVersions } from './key-versions.js';
 import { may } from './rights.js';
@@ -22,7 +22,7 @@ export function keyDetail(key, access, close) {
   let editor = null;
   const content = el('div');
   const versions = new KeyVersions(key, may(access, 'write', key), refresh);
-  const title = el('h2', { tabindex: -1 }, line(key));
+  const title = el('h2', { tabindex: -1 }, keyName(key));
   const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content, versions.node);
 
   /** Reads it again; an editor that is open stays. */

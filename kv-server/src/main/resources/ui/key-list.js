@@ -2,7 +2,7 @@
 
 import { Refused, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
-import { line } from './format.js';
+import { keyName } from './format.js';
 import { here, linkTo } from './place.js';
 import { preview } from './value.js';
 
@@ -54,7 +54,7 @@ export function keyList(prefix) {
     note.className = isStale ? 'notice' : 'note';
     fill(note, isStale
       ? 'No leader is available, so this list may be out of date.'
-      : isEmpty && (prefix ? `No keys start with “${line(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
+      : isEmpty && (prefix ? `No keys start with “${keyName(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
     if (returnTo && items.isConnected) {
       scrollTo({ top: returnTo.top });
       returnTo = null;
@@ -72,7 +72,7 @@ export function keyList(prefix) {
 function row({ key, item }, prefix) {
   const value = el('span', { class: 'preview' });
   const rest = key.slice(prefix.lastIndexOf('/') + 1);
-  const link = el('a', { href: item ? linkTo('keys', { prefix, key }) : linkTo('keys', { prefix: key }), 'data-name': key }, el('span', { class: 'name' }, line(rest)), value);
+  const link = el('a', { href: item ? linkTo('keys', { prefix, key }) : linkTo('keys', { prefix: key }), 'data-name': key }, el('span', { class: 'name' }, keyName(rest)), value);
   const node = el('li', { class: item ? 'key' : 'folder' }, link);
   let revision = item?.modRevision;
   return {

@@ -3,7 +3,7 @@
 import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
 import { feed } from './feed.js';
-import { line } from './format.js';
+import { keyName } from './format.js';
 import { keyDetail } from './key-detail.js';
 import { keyList } from './key-list.js';
 import { here, linkTo } from './place.js';
@@ -128,7 +128,7 @@ function searchForm(prefix) {
 /** @param {string} prefix */
 function crumbs(prefix) {
   const parts = prefix.split('/').slice(0, -1);
-  const links = parts.map((part, i) => el('li', {}, el('a', { href: linkTo('keys', { prefix: `${parts.slice(0, i + 1).join('/')}/` }) }, line(part) || '/')));
+  const links = parts.map((part, i) => el('li', {}, el('a', { href: linkTo('keys', { prefix: `${parts.slice(0, i + 1).join('/')}/` }) }, keyName(part) || '/')));
   return el('nav', { 'aria-label': 'Folders' }, el('ol', { class: 'crumbs' }, el('li', {}, el('a', { href: linkTo('keys') }, 'All keys')), ...links));
 }
 
@@ -145,6 +145,6 @@ function granted(access, prefix) {
   return el(
     'div', {},
     el('p', { class: 'note' }, prefixes.length === 0 ? 'You do not have permission to read any keys.' : 'You can read keys with these prefixes:'),
-    el('ul', { class: 'keys' }, ...shown.map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, el('span', { class: 'name' }, line(one)))))),
+    el('ul', { class: 'keys' }, ...shown.map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, el('span', { class: 'name' }, keyName(one)))))),
   );
 }

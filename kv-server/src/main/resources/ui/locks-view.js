@@ -2,7 +2,7 @@
 
 import { Refused, Silent, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
-import { counted, duration, line, list } from './format.js';
+import { counted, duration, keyName, line, list } from './format.js';
 import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
@@ -62,12 +62,12 @@ function words(locks, areMore, prefix, asked) {
   }
   if (!asked.includes(prefix)) {
     const held = locks.length === 0 ? 'No lock is' : `${areMore ? 'More than ' : ''}${counted(locks.length, 'lock is', 'locks are')}`;
-    return `${held} held under ${list(asked.map((one) => `“${line(one)}”`), 'or')}. Only locks that you have permission to view are shown.`;
+    return `${held} held under ${list(asked.map((one) => `“${keyName(one)}”`), 'or')}. Only locks that you have permission to view are shown.`;
   }
   if (locks.length > 0) {
     return areMore ? `Showing the first ${locks.length} locks. Filter by prefix to find others.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
   }
-  return prefix ? `No locks with the prefix “${line(prefix)}” are held.` : 'No locks are held. Acquire one with “balsa lock”, “balsa elect” or the API.';
+  return prefix ? `No locks with the prefix “${keyName(prefix)}” are held.` : 'No locks are held. Acquire one with “balsa lock”, “balsa elect” or the API.';
 }
 
 /** @returns {import('./dom.js').Row<HeldLock>} */
@@ -80,7 +80,7 @@ function lockRow() {
   return {
     node: el('li', {}, name, el('div', {}, holder, left, queue, more)),
     update(lock) {
-      text(name, line(lock.name));
+      text(name, keyName(lock.name));
       text(holder, lock.value ? line(lock.value) : 'Held (no holder value)');
       text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`);
       rows(queue, lock.queue, (place) => String(place.lease), placeRow);

@@ -2,7 +2,7 @@
 
 import { diff } from './diff.js';
 import { el, fill, text } from './dom.js';
-import { number, time } from './format.js';
+import { exactTime, number } from './format.js';
 import { preview, showValue } from './value.js';
 import { restore } from './writing.js';
 
@@ -92,7 +92,7 @@ function showTime(into, version) {
   if (version.time) {
     const date = new Date(version.time);
     Object.assign(into, { hidden: false, dateTime: version.time, title: date.toLocaleString('en', { dateStyle: 'long', timeStyle: 'long', hourCycle: 'h23' }) });
-    text(into, time(date));
+    text(into, exactTime(date));
   }
 }
 
