@@ -46,6 +46,9 @@ public final class VersionsCommand extends ClientCommand {
     /** The format of all rows. Its column widths come from the first row, whose revision has the most digits. */
     private @Nullable String rowFormat;
 
+    private @Nullable Instant previousTime;
+    private boolean hasSharedTimes;
+
     @ParentCommand
     private @Nullable StandardStreams streams;
 
@@ -75,6 +78,10 @@ public final class VersionsCommand extends ClientCommand {
             line().getErr()
                     .println("balsa: no such key since revision " + page.oldest() + ": " + ExitCodes.oneLine(key));
             return ExitCodes.NOT_FOUND;
+        }
+        if (times && hasSharedTimes) {
+            line().getErr()
+                    .println("balsa: a version marked 'same' has the time of the one above; select it by its revision");
         }
         if (!page.more() && !json()) {
             explainStart(last, page.oldest());
@@ -106,7 +113,7 @@ public final class VersionsCommand extends ClientCommand {
                             Long.toString(version.revision()).length()) + "s  %-7s  %-7s  %s";
             out.println(timeCell("TIME") + rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
         }
-        out.print(timeCell(time == null ? "unknown" : Times.format(time)));
+        out.print(timeCell(nextTime(time)));
         KeyValue entry = version.entry();
         if (entry == null) {
             out.println(rowFormat
@@ -120,8 +127,19 @@ public final class VersionsCommand extends ClientCommand {
         }
     }
 
+    /** Formats the next row's time. A time selects the newest version that has it, so only that row shows it. */
+    private String nextTime(@Nullable Instant time) {
+        if (time == null) {
+            return "unknown";
+        }
+        boolean isShared = time.equals(previousTime);
+        previousTime = time;
+        hasSharedTimes |= isShared;
+        return isShared ? "same" : Times.format(time);
+    }
+
     private String timeCell(String text) {
-        return times ? "%-25s  ".formatted(text) : "";
+        return times ? "%-29s  ".formatted(text) : "";
     }
 
     private void write(JsonGenerator json, KeyVersion version, @Nullable Instant time) throws IOException {

@@ -5,6 +5,7 @@ import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.LeaseIdConverter;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Lease;
@@ -73,7 +74,7 @@ public final class LeaseCommand {
             mixinStandardHelpOptions = true,
             description = "Show the remaining time of a lease and the number of attached keys.")
     static final class Get extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "Lease id.")
+        @Parameters(paramLabel = "ID", converter = LeaseIdConverter.class, description = "Lease id.")
         private long lease;
 
         @Override

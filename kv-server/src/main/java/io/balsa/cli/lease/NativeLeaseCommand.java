@@ -2,6 +2,7 @@ package io.balsa.cli.lease;
 
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.LeaseIdConverter;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
 abstract class NativeLeaseCommand extends ClientCommand {
     private final String etcdctlCommand;
 
-    @Parameters(paramLabel = "ID", description = "Lease id.")
+    @Parameters(paramLabel = "ID", converter = LeaseIdConverter.class, description = "Lease id.")
     private long id;
 
     NativeLeaseCommand(String etcdctlCommand) {

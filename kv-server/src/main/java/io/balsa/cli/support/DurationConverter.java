@@ -5,15 +5,30 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a duration such as {@code 30s}, {@code 15m} or {@code 24h}. */
+/** Parses a duration such as {@code 30s}, {@code 15m} or {@code 1d 12h}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
+    /** One part for each unit. The limit also keeps the sum from overflowing. */
+    private static final int PARTS_MAX = 5;
 
     @Override
     public Duration convert(String text) {
-        long millis = Durations.parseMillis(text);
+        long millis = parseMillis(text);
         if (millis < 0) {
             throw new TypeConversionException("expected a duration such as 500ms, 30s, 15m or 24h, not '" + text + "'");
         }
         return Duration.ofMillis(millis);
+    }
+
+    /** Returns the sum of a duration's parts in milliseconds, or -1 if it is malformed. */
+    static long parseMillis(String text) {
+        long sum = 0;
+        for (String part : text.split("(?<=[a-z]) ?(?=[0-9])", PARTS_MAX)) {
+            long millis = Durations.parseMillis(part);
+            if (millis < 0) {
+                return -1;
+            }
+            sum += millis;
+        }
+        return sum;
     }
 }

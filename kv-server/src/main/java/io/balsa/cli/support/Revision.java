@@ -3,7 +3,6 @@ package io.balsa.cli.support;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.RevisionView;
 import java.io.PrintWriter;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -41,12 +40,13 @@ public final class Revision {
             if (text.equals("now")) {
                 return NOW;
             }
-            if (text.matches("[0-9]{1,18}")) {
-                return new Revision(Long.parseLong(text), null);
+            // The dashboard groups digits with commas.
+            if (text.matches("[0-9]{1,18}|[0-9]{1,3}(,[0-9]{3}){1,5}")) {
+                return new Revision(Long.parseLong(text.replace(",", "")), null);
             }
             ZonedDateTime time;
             try {
-                time = Times.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+                time = Times.parse(text, ZonedDateTime.now(Times.localZone()));
             } catch (IllegalArgumentException ambiguous) {
                 throw new TypeConversionException(ambiguous.getMessage());
             }

@@ -1,46 +1,71 @@
 package io.balsa.cli.support;
 
-import io.balsa.text.Durations;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and prints points in time on the command line. */
 public final class Times {
+    private static final DateTimeFormatter PRINTED =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
+    private static final Pattern WITH_OFFSET = Pattern.compile("(.*:[0-9.]+) ?(Z|[-+][0-9:]+)");
+    private static final Pattern POSIX_GMT = Pattern.compile("GMT([-+])(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
+
     private Times() {}
 
+    static ZoneId localZone() {
+        return localZone(System.getenv().getOrDefault("TZ", ""));
+    }
+
+    /** Returns the zone that {@code date} uses. In POSIX, {@code TZ=GMT-2} is ahead of UTC; Java reads it as behind. */
+    static ZoneId localZone(String variable) {
+        Matcher posix = POSIX_GMT.matcher(variable);
+        if (!posix.matches()) {
+            return ZoneId.systemDefault();
+        }
+        int sign = posix.group(1).equals("-") ? 1 : -1;
+        int minutes = posix.group(3) == null ? 0 : Integer.parseInt(posix.group(3));
+        return ZoneOffset.ofHoursMinutes(sign * Integer.parseInt(posix.group(2)), sign * minutes);
+    }
+
     /**
-     * Parses {@code 2026-12-26T14:00} with an optional offset, {@code 14:00} for today, or {@code 15m} for that long ago.
+     * Parses {@code 2026-12-26T14:00} or {@code 14:00} (today), with an optional offset, or {@code 15m} (ago).
      *
      * @return null if the text has none of these forms
      * @throws IllegalArgumentException if a change of daylight saving time skips or repeats the time
      */
     static @Nullable ZonedDateTime parse(String text, ZonedDateTime now) {
-        long agoMillis = Durations.parseMillis(text);
+        long agoMillis = DurationConverter.parseMillis(text);
         try {
             if (agoMillis >= 0) {
                 return now.minus(agoMillis, ChronoUnit.MILLIS).truncatedTo(ChronoUnit.MILLIS);
             }
-            if (text.matches("[0-9]{1,2}:.*")) {
-                LocalTime time = LocalTime.parse(text.charAt(1) == ':' ? "0" + text : text);
-                return inZone(now.toLocalDate().atTime(time), now.getZone());
-            }
-            String iso = text.replace(' ', 'T');
-            return iso.matches(".*T.*[-+Zz].*")
-                    ? OffsetDateTime.parse(iso).toZonedDateTime()
-                    : inZone(LocalDateTime.parse(iso), now.getZone());
+            String iso = text.toUpperCase(Locale.ROOT).replace(',', '.');
+            Matcher offset = WITH_OFFSET.matcher(iso);
+            return offset.matches()
+                    ? parseLocal(offset.group(1), now.withZoneSameInstant(ZoneOffset.of(offset.group(2))))
+                    : parseLocal(iso, now);
         } catch (DateTimeException malformed) {
             return null;
         }
+    }
+
+    private static ZonedDateTime parseLocal(String text, ZonedDateTime now) {
+        LocalDateTime time = text.matches("[0-9]{1,2}:.*")
+                ? now.toLocalDate().atTime(LocalTime.parse(text.charAt(1) == ':' ? "0" + text : text))
+                : LocalDateTime.parse(text.replace(' ', 'T'));
+        return inZone(time, now.getZone());
     }
 
     private static ZonedDateTime inZone(LocalDateTime time, ZoneId zone) {
@@ -56,12 +81,12 @@ public final class Times {
         return time.atZone(zone);
     }
 
-    /** Formats a time in the local time zone, to the second, in a form that {@link #parse} accepts. */
+    /** Formats a time in the local time zone, to the millisecond: a truncated time would select an earlier revision. */
     public static String format(Instant time) {
-        return format(time.atZone(ZoneId.systemDefault()));
+        return format(time.atZone(localZone()));
     }
 
     static String format(ZonedDateTime time) {
-        return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.truncatedTo(ChronoUnit.SECONDS));
+        return PRINTED.format(time);
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -152,8 +153,34 @@ final class HistoryCommandsTest {
         assertThat(ok("export --prefix timed/ --revision " + then)).contains("good");
         assertThat(server.run("get timed/a --revision 300d").err()).contains("the earliest time is");
         assertThat(server.run("get timed/a --revision 2999-01-01T12:00").err()).contains("in the future");
-        ok("rollback timed/a --yes --to " + then);
+        ok("rollback timed/a --yes --to " + Times.format(then));
         assertThat(value("timed/a")).isEqualTo("good");
+    }
+
+    @Test
+    void everyPrintedTimeSelectsItsVersion() {
+        await().atMost(LONG)
+                .until(() -> client.history()
+                        .timeOf(put("burst", "first " + server.revision()))
+                        .equals(client.history().timeOf(put("burst", "second " + server.revision()))));
+
+        Run versions = server.run("versions burst --times");
+
+        assertThat(versions.err()).contains("select it by its revision");
+        assertThat(versions.out().lines().skip(1).filter(row -> !row.startsWith("same ")))
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(row + "\n")
+                        .endsWith("  "
+                                + server.run("get burst --revision " + row.substring(0, row.indexOf(' ')))
+                                        .out()));
+    }
+
+    @Test
+    void revisionMayHaveTheDashboardsDigitGroups() {
+        long revision = put("grouped", "old");
+        put("grouped", "new");
+        assertThat(ok(String.format(Locale.ROOT, "get grouped --revision %d,%03d", revision / 1_000, revision % 1_000)))
+                .isEqualTo("old\n");
     }
 
     @Test

@@ -136,4 +136,15 @@ final class LeaseCommandTest {
         assertThat(terminal.out()).isEqualTo(item + "\n");
         assertThat(terminal.seen().get(1)).contains("cursor=7");
     }
+
+    @Test
+    void hexadecimalIdIsNotMistakenForAnotherLease() {
+        terminal.answer(200, "{\"deleted\":0,\"revision\":60}");
+        for (String id : List.of("0000000000000010", "00000000000000ff", "1798534228198001")) {
+            assertThat(terminal.run("lease", "revoke", id)).isZero();
+        }
+        assertThat(terminal.seen())
+                .map(request -> request.replaceAll(".*/| .*", ""))
+                .containsExactly("16", "255", "1798534228198001");
+    }
 }
