@@ -8,6 +8,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,17 +68,19 @@ public final class AuditLog implements AutoCloseable {
     private Queue open() {
         ContextBase context = new ContextBase();
         RollingFileAppender<AuditEntry> files = new RestrictedFileAppender();
-        files.setFile(file.toString()); // Set first, because the policies read it.
+        Path rotated = rotatedFile();
+        Path written = rotated == null ? file : rotated;
+        files.setFile(written.toString()); // Set first, because the policies read it.
         FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
         names.setContext(context);
         names.setParent(files);
-        names.setFileNamePattern(file + ".%i");
+        names.setFileNamePattern(written + ".%i");
         names.setMinIndex(1);
         names.setMaxIndex(OLD_FILES_MAX);
         names.start();
         SizeBasedTriggeringPolicy<AuditEntry> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(context);
-        size.setMaxFileSize(new FileSize(fileBytesMax));
+        size.setMaxFileSize(new FileSize(rotated == null ? Long.MAX_VALUE : fileBytesMax));
         size.setCheckIncrement(Duration.buildByMilliseconds(CHECK_MILLIS));
         size.start();
         Lines lines = new Lines();
@@ -97,6 +100,16 @@ public final class AuditLog implements AutoCloseable {
         opened.addAppender(files);
         opened.start();
         return opened;
+    }
+
+    /** Returns the regular file behind any links, or null for a pipe or device, which rotation would replace. */
+    private @Nullable Path rotatedFile() {
+        try {
+            FileTarget target = FileTarget.of(file);
+            return target.kind() == FileTarget.Kind.FILE ? target.path() : null;
+        } catch (IOException inaccessible) {
+            return null; // The startup check reports this.
+        }
     }
 
     /** Writes the queued entries, waiting at most two seconds, and closes the file. */

@@ -57,8 +57,12 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
     static BackupHead read(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         int next = in.read();
+        if (next != '{') {
+            throw new IOException("not a Balsa backup"
+                    + (next < 0 ? ": it is empty" : "; if it is compressed or encrypted, decode it first"));
+        }
         while (next != '\n') {
-            if (next < 0 || line.size() == BYTES_MAX || (line.size() == 0 && next != '{')) {
+            if (next < 0 || line.size() == BYTES_MAX) {
                 throw new IOException("not a Balsa backup");
             }
             line.write(next);

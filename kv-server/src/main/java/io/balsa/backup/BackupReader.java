@@ -2,7 +2,6 @@ package io.balsa.backup;
 
 import io.balsa.node.SnapshotDecoder;
 import io.balsa.storage.state.SnapshotChanges;
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,8 +25,9 @@ public final class BackupReader implements AutoCloseable {
     private final BackupHead head;
     private int nextLength;
 
-    BackupReader(InputStream stream) throws IOException {
-        file = new BufferedInputStream(stream);
+    /** Reads the header from a stream, which {@link #close} closes. */
+    public BackupReader(InputStream stream) throws IOException {
+        file = stream; // Not buffered: a buffer calls available(), which fails on a named pipe.
         in = new DataInputStream(new InputStream() {
             @Override
             public int read() throws IOException {
@@ -70,8 +70,9 @@ public final class BackupReader implements AutoCloseable {
     /** Returns the next chunk, or null after the last one. */
     public @Nullable ByteBuffer next() throws IOException {
         if (nextLength == 0) {
-            byte[] rest = file.readNBytes(BackupTrailer.BYTES_MAX + 1);
-            if (rest.length > 0 && !Arrays.equals(rest, trailer.finish())) {
+            byte[] rest = new byte[BackupTrailer.BYTES_MAX + 1];
+            int length = file.readNBytes(rest, 0, rest.length);
+            if (length > 0 && !Arrays.equals(Arrays.copyOf(rest, length), trailer.finish())) {
                 throw new IOException("unexpected data after the end of the backup");
             }
             return null;
@@ -115,22 +116,20 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /** Verifies the backup and returns its number of records. No chunk may have been read yet. */
-    long check() throws IOException {
+    public long check() throws IOException {
         return readRecords((key, value) -> {});
     }
 
     /**
-     * Reads and verifies a backup, and reports the changes that produce its state.
+     * Reads and verifies the backup, and reports the changes that produce its state.
      *
-     * @param file the backup
+     * @param source the backup's name in error messages
      * @param visitor receives each state key with its new value, or with null if it was removed; the last change of a
      *     key determines its state
      * @throws IOException if the backup is unreadable, corrupt or truncated, possibly after some changes were reported
      */
-    public static void replay(Path file, BiConsumer<byte[], byte @Nullable []> visitor) throws IOException {
-        try (BackupReader reader = open(file)) {
-            reader.readRecords(new SnapshotChanges(file, visitor));
-        }
+    public void replay(Path source, BiConsumer<byte[], byte @Nullable []> visitor) throws IOException {
+        readRecords(new SnapshotChanges(source, visitor));
     }
 
     private long readRecords(SnapshotDecoder.Sink sink) throws IOException {

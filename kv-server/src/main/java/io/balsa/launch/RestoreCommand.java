@@ -2,7 +2,9 @@ package io.balsa.launch;
 
 import io.balsa.backup.BackupHead;
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Access;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.SnapshotDecoder;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code balsa restore}: creates the data directory of a new cluster's first server from a backup. */
@@ -41,6 +44,7 @@ import picocli.CommandLine.Spec;
             "",
             "Example:",
             "  balsa restore balsa.backup --check",
+            "  gzip -dc balsa.backup.gz | balsa restore - --check",
             "  balsa restore balsa.backup --data-dir data/n1 --id n1 --raft 127.0.0.1:9081",
             "Then start the server with the printed command. Start the other servers with"
                     + " --join and empty data directories, and add them with 'balsa member add'.",
@@ -56,9 +60,13 @@ public final class RestoreCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private CommandSpec spec;
 
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
     @Parameters(
             paramLabel = "FILE",
-            description = "Backup file created by 'balsa backup', or by 'etcdctl snapshot save' from a Balsa server.")
+            description = "Backup file created by 'balsa backup', or by 'etcdctl snapshot save' from a Balsa server."
+                    + " Use - for standard input.")
     private String file = "";
 
     @Option(names = "--check", description = "Verify the integrity of the backup without restoring it.")
@@ -93,25 +101,25 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
+        BackupArgument source = new BackupArgument(file);
         try {
             if (checkOnly) {
-                long records = BackupReader.check(RawArguments.file(file));
-                try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
-                    out.println(file + " is valid: " + records + " records of cluster "
+                try (BackupReader backup = source.open(streams)) {
+                    out.println(source.name() + " is valid: " + backup.check() + " records of cluster "
                             + backup.head().cluster() + ", as of "
                             + backup.head().time());
                 }
                 return 0;
             }
-            restore(out);
+            restore(source, out);
             return 0;
         } catch (IOException | SnapshotDecoder.RefusedException | StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + file + ": " + SingleNodeCluster.describe(failure));
+            spec.commandLine().getErr().println("balsa: " + source.name() + ": " + SingleNodeCluster.describe(failure));
             return EXIT_UNUSABLE;
         }
     }
 
-    private void restore(PrintWriter out) throws IOException, SnapshotDecoder.RefusedException {
+    private void restore(BackupArgument source, PrintWriter out) throws IOException, SnapshotDecoder.RefusedException {
         if (dataDirectory == null || raft == null || !SingleNodeCluster.isAddress(raft)) {
             throw new ParameterException(
                     spec.commandLine(), "restoring requires --data-dir DIR and a valid --raft HOST:PORT");
@@ -125,7 +133,7 @@ public final class RestoreCommand implements Callable<Integer> {
         SingleNodeCluster cluster;
         long firstRevision;
         Optional<String> advice;
-        try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
+        try (BackupReader backup = source.open(streams)) {
             BackupHead head = backup.head();
             cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
             Access access;

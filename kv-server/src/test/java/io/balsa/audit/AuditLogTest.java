@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.testkit.NamedPipe;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -91,5 +94,23 @@ class AuditLogTest {
                 return denials == 20_000;
             });
         }
+    }
+
+    @Test
+    void rotationLeavesLinksAndPipesInPlace() throws Exception {
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("target"));
+        NamedPipe pipe = NamedPipe.create(directory.resolve("pipe"));
+        Future<byte[]> received = pipe.read();
+        try (AuditLog linked = new AuditLog(link, "n1", 100);
+                AuditLog piped = new AuditLog(pipe.path(), "n1", 100)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                piped.record(entry("piped", 200));
+                linked.record(entry("linked", 200));
+                return Files.exists(directory.resolve("target.2"));
+            });
+        }
+        assertThat(link).isSymbolicLink();
+        pipe.assertIsStillAPipe();
+        assertThat(received.get()).asString(StandardCharsets.UTF_8).contains("piped");
     }
 }

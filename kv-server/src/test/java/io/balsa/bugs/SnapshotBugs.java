@@ -160,7 +160,7 @@ final class SnapshotBugs {
                                 "a truncated backup is saved as complete",
                                 "75",
                                 "cli.admin.BackupCommandTest.truncatedBackupLeavesNoFile")
-                        .by("cli/admin/BackupCommand.java", "check(part)));", "0));"),
+                        .by("cli/admin/VerifiedBackup.java", "BackupReader.check(file)", "0"),
                 tested(
                                 "a reverse scan skips the long keys that share a chunk with its end",
                                 "76",

@@ -2,7 +2,7 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.support.AtomicFile;
+import io.balsa.cli.support.OutputArgument;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
@@ -168,9 +168,9 @@ final class DirectorySyncTest {
         private WritesFile() {}
 
         public static void main(String[] args) throws Exception {
-            AtomicFile.write(Path.of(args[0]), "backup", false, (out, part) -> {
+            new OutputArgument(Path.of(args[0]), "backup", false).write(System.out, (out, part) -> {
                 out.write(1);
-                return part;
+                return 1;
             });
             System.out.print(READY);
             System.out.flush();

@@ -1,10 +1,10 @@
 package io.balsa.cli.admin;
 
-import io.balsa.backup.BackupReader;
-import io.balsa.cli.support.AtomicFile;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.OutputArgument;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -12,13 +12,15 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
-/** {@code balsa backup}: writes a full backup to a file, which gets its final name only when it is complete. */
+/** {@code balsa backup}: writes a full backup to a file or a stream, and verifies it. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
@@ -32,17 +34,22 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  balsa backup all.backup",
             "  balsa restore all.backup --check",
+            "  balsa backup - | gzip > all.backup.gz",
             "  balsa backup --keep 14 /var/backups/balsa"
         })
 public final class BackupCommand extends ClientCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
     @Parameters(
             paramLabel = "FILE",
-            description = "Backup file to create, or a directory to create it in. Only the owner can read the file.")
+            description = "Backup file to create, a directory to create it in, or - for standard output."
+                    + " Only the owner can read the file.")
     private String name = "";
 
-    @Option(names = "--force", description = "Overwrite an existing file.")
+    @Option(names = "--force", description = "Overwrite an existing file, or write to a device.")
     private boolean force;
 
     @Option(
@@ -57,7 +64,7 @@ public final class BackupCommand extends ClientCommand {
         if (keep != null && keep < 1) {
             throw new IllegalArgumentException("--keep must be at least 1");
         }
-        if (Files.isDirectory(file)) {
+        if (!name.equals("-") && Files.isDirectory(file)) {
             BackupDirectory backups = new BackupDirectory(file);
             Path next = backups.next(Instant.now());
             Integer count = keep;
@@ -65,6 +72,9 @@ public final class BackupCommand extends ClientCommand {
         }
         if (keep != null) {
             throw new IllegalArgumentException("--keep needs a directory, but " + name + " is not a directory");
+        }
+        if (name.endsWith("/")) {
+            throw new IllegalArgumentException(name + " is not a directory; create it first");
         }
         return write(client, file, name, () -> 0);
     }
@@ -76,27 +86,30 @@ public final class BackupCommand extends ClientCommand {
 
     private int write(BalsaClient client, Path file, String displayName, Cleanup cleanup)
             throws IOException, InterruptedException {
-        record Written(long bytes, long records) {}
-        Written written = AtomicFile.write(
-                file, displayName, force, (out, part) -> new Written(client.backup(new Progress(out)), check(part)));
-        long bytes = written.bytes();
+        StandardStreams standard = Objects.requireNonNull(streams);
+        OutputArgument output = new OutputArgument(file, displayName, force);
+        if (output.isStandardOutput() && standard.isTerminal()) {
+            throw new IllegalArgumentException("a backup is binary; redirect standard output to a file or a pipe");
+        }
+        VerifiedBackup written = output.write(
+                standard.out(),
+                (out, part) -> part == null
+                        ? VerifiedBackup.toStream(client, new Progress(out))
+                        : VerifiedBackup.toFile(client, new Progress(out), part));
+        String summary = output.name() + ": wrote and verified " + written.bytes() + " bytes";
+        if (!output.isFile()) {
+            line().getErr().println(summary);
+            return ExitCodes.OK;
+        }
         int deleted = cleanup.run();
         String older = deleted == 0 ? "" : "; older backups deleted: " + deleted;
-        print(displayName + ": wrote and verified " + bytes + " bytes" + older, json -> {
+        print(summary + older, json -> {
             json.writeStringField("file", displayName);
-            json.writeNumberField("bytes", bytes);
+            json.writeNumberField("bytes", written.bytes());
             json.writeNumberField("records", written.records());
             json.writeNumberField("deleted", deleted);
         });
         return ExitCodes.OK;
-    }
-
-    private static long check(Path part) throws IOException {
-        try {
-            return BackupReader.check(part);
-        } catch (IOException corrupt) {
-            throw new IOException("the backup cannot be used: " + corrupt.getMessage(), corrupt);
-        }
     }
 
     /** Periodically prints how much has been downloaded. */

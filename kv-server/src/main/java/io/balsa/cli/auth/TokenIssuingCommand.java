@@ -35,7 +35,7 @@ abstract class TokenIssuingCommand extends ClientCommand {
 
     @Override
     protected final int call(BalsaClient client) throws IOException {
-        String name = file;
+        String name = "-".equals(file) ? null : file;
         // Create the file first, so that a bad file name fails before a token exists.
         try (SecretFile written = name == null ? null : new SecretFile(name)) {
             NewToken token = create(client);

@@ -3,6 +3,7 @@ package io.balsa.cli.cert;
 import io.balsa.cli.support.FileModes;
 import io.balsa.client.internal.pem.CertifiedKey;
 import io.balsa.client.internal.pem.PemFile;
+import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -71,17 +72,28 @@ final class PemDirectory {
      */
     void write(String name, IssuedCertificate issued) throws IOException {
         Files.createDirectories(directory, FileModes.initial(directory, "rwx------"));
+        Path key = replaceable(key(name));
+        Path certificate = replaceable(certificate(name));
         try {
-            stage(key(name), "PRIVATE KEY", issued.key().getEncoded(), "rw-------");
-            stage(certificate(name), "CERTIFICATE", issued.certificate().getEncoded(), "rw-r--r--");
-            Files.move(staged(key(name)), key(name), StandardCopyOption.ATOMIC_MOVE);
-            Files.move(staged(certificate(name)), certificate(name), StandardCopyOption.ATOMIC_MOVE);
+            stage(key, "PRIVATE KEY", issued.key().getEncoded(), "rw-------");
+            stage(certificate, "CERTIFICATE", issued.certificate().getEncoded(), "rw-r--r--");
+            Files.move(staged(key), key, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staged(certificate), certificate, StandardCopyOption.ATOMIC_MOVE);
         } catch (CertificateException impossible) {
             throw new IOException(impossible);
         } finally {
-            Files.deleteIfExists(staged(key(name)));
-            Files.deleteIfExists(staged(certificate(name)));
+            Files.deleteIfExists(staged(key));
+            Files.deleteIfExists(staged(certificate));
         }
+    }
+
+    /** Follows symbolic links, so that renewal updates their targets. */
+    private static Path replaceable(Path file) throws IOException {
+        FileTarget target = FileTarget.of(file);
+        if (target.kind() != FileTarget.Kind.FILE) {
+            throw new IOException(file + " is not a regular file");
+        }
+        return target.path();
     }
 
     private static Path staged(Path file) {

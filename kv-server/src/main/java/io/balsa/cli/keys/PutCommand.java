@@ -5,6 +5,7 @@ import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.LeaseIdConverter;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -62,7 +63,10 @@ public final class PutCommand implements Callable<Integer> {
             description = "Value to write. If omitted or -, the value is read from standard input.")
     private @Nullable String value;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Read the value from a file.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the value from a file, or from standard input if FILE is -.")
     private @Nullable String file;
 
     @Mixin
@@ -102,6 +106,7 @@ public final class PutCommand implements Callable<Integer> {
 
         @Option(
                 names = "--lease",
+                converter = LeaseIdConverter.class,
                 paramLabel = "ID",
                 description = "Attach the key to this lease (see 'balsa lease'). Exits"
                         + " with 1 if the lease has expired or does not exist.")
@@ -172,7 +177,9 @@ public final class PutCommand implements Callable<Integer> {
             if (value != null) {
                 throw new IllegalArgumentException("specify either a value or --file, not both");
             }
-            return Input.file(file);
+            if (!file.equals("-")) {
+                return Input.file(file);
+            }
         }
         if (value != null && !value.equals("-")) {
             return value.getBytes(StandardCharsets.UTF_8);

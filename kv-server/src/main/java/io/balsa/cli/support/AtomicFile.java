@@ -1,7 +1,6 @@
 package io.balsa.cli.support;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -13,31 +12,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /** Writes a file that only its owner can read, and that gets its name only when it is complete and durable. */
-public final class AtomicFile {
+final class AtomicFile {
     private AtomicFile() {}
-
-    /** Produces the content of a file. */
-    public interface Content<T> {
-        /**
-         * Writes the content, and returns the result for {@link AtomicFile#write}. An exception discards the file.
-         *
-         * @param out an unbuffered stream, which must stay open
-         * @param part the temporary file behind the stream, for verifying the content
-         */
-        T write(OutputStream out, Path part) throws IOException, InterruptedException;
-    }
 
     /**
      * Writes {@code FILE.part}, renames it to {@code FILE}, and returns the result of {@code content}.
      *
      * @param displayName the file's name in messages
-     * @throws IllegalArgumentException if the file exists and {@code force} is false
      */
-    public static <T> T write(Path file, String displayName, boolean force, Content<T> content)
+    static <T> T write(Path file, String displayName, OutputArgument.Content<T> content)
             throws IOException, InterruptedException {
-        if (Files.exists(file) && !force) {
-            throw new IllegalArgumentException(displayName + " already exists; use --force to overwrite it");
-        }
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(part);
         try {

@@ -4,6 +4,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.Consistency;
 import io.balsa.client.internal.net.TlsFiles;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.text.FileTarget;
 import io.balsa.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +67,8 @@ public final class ClientOptions {
             })
     private @Nullable String tokenFile;
 
+    private @Nullable String pipedToken;
+
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
@@ -123,11 +127,29 @@ public final class ClientOptions {
      */
     public void addToken(ClientBuilder builder, String variable) {
         Path file = file(tokenFile);
-        if (file != null) {
+        if (file != null && isPipe(file)) {
+            builder.token(pipedToken(file));
+        } else if (file != null) {
             builder.tokenFile(file);
         } else if (!variable.isBlank()) {
             builder.token(variable.strip());
         }
+    }
+
+    private static boolean isPipe(Path file) {
+        try {
+            return FileTarget.of(file).kind() == FileTarget.Kind.PIPE;
+        } catch (IOException unreadable) {
+            return false; // Reading the file reports the cause.
+        }
+    }
+
+    /** Reads a token from a pipe only once, because some commands create several clients. */
+    private String pipedToken(Path pipe) {
+        if (pipedToken == null) {
+            pipedToken = TokenSource.of(pipe).token();
+        }
+        return pipedToken;
     }
 
     /** Returns the TLS files. Without {@code --key}, the key is read from the certificate's file. */
@@ -141,7 +163,7 @@ public final class ClientOptions {
         Path file = file(tokenFile);
         String token = file == null
                 ? System.getenv().getOrDefault(TOKEN, "")
-                : TextFile.decode(Files.readAllBytes(file), file.toString());
+                : isPipe(file) ? pipedToken(file) : TextFile.decode(Files.readAllBytes(file), file.toString());
         return token.isBlank() ? null : token.strip();
     }
 

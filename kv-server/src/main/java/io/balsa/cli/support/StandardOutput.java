@@ -41,11 +41,16 @@ public final class StandardOutput extends PrintStream {
         if (!stream.checkError()) {
             return null;
         }
-        IOException cause = stream instanceof StandardOutput output ? output.recorder.failure : null;
+        IOException cause = failure(stream);
         if (cause == null) {
             return CANNOT_WRITE;
         }
         return isClosedPipe(cause) ? null : CANNOT_WRITE + ": " + ExitCodes.oneLine(cause.getMessage());
+    }
+
+    /** Returns the cause of the stream's first failed write, or null if none is known. */
+    static @Nullable IOException failure(PrintStream stream) {
+        return stream instanceof StandardOutput output ? output.recorder.failure : null;
     }
 
     /** Java reports only the translated text of a system error, so this compares it with that of a real closed pipe. */

@@ -1,7 +1,9 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.machine.StateRecords;
@@ -36,16 +38,17 @@ final class BackupExport {
         this.out = out;
     }
 
-    static ExportWriter.Summary run(String file, String prefix, Progress progress, ExportWriter out)
+    static ExportWriter.Summary run(
+            BackupArgument source, StandardStreams streams, String prefix, Progress progress, ExportWriter out)
             throws IOException {
         try (ExternalSort changes = new ExternalSort()) {
             BackupExport export = new BackupExport(prefix, changes, progress, out);
-            try {
-                BackupReader.replay(RawArguments.file(file), export::collect);
+            try (BackupReader backup = source.open(streams)) {
+                backup.replay(RawArguments.file(source.name()), export::collect);
             } catch (UncheckedIOException unwritable) {
                 throw unwritable.getCause();
             } catch (IOException unusable) {
-                throw new IOException(file + ": " + unusable.getMessage(), unusable);
+                throw new IOException(source.name() + ": " + unusable.getMessage(), unusable);
             }
             changes.forEach(export::next);
             export.writeLatest();

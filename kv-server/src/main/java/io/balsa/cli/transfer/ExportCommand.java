@@ -1,16 +1,15 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.cli.support.AtomicFile;
+import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.OutputArgument;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.Revision;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -50,7 +49,8 @@ public final class ExportCommand extends ClientCommand {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "Read the keys from this file, created by 'balsa backup', instead of from a cluster.")
+            description = "Read the keys from this file, created by 'balsa backup', instead of from a cluster."
+                    + " Use - for standard input.")
     private @Nullable String backup;
 
     @Option(
@@ -60,7 +60,7 @@ public final class ExportCommand extends ClientCommand {
             description = "Export the keys as they were at this revision. Requires history." + Revision.TIME_HELP)
     private @Nullable Revision revision;
 
-    @Option(names = "--force", description = "Overwrite an existing file.")
+    @Option(names = "--force", description = "Overwrite an existing file, or write to a device.")
     private boolean force;
 
     @Override
@@ -68,12 +68,13 @@ public final class ExportCommand extends ClientCommand {
         if (backup != null && revision != null) {
             throw new IllegalArgumentException("--backup and --revision cannot be combined");
         }
-        if (name.equals("-")) {
-            PrintStream out = Objects.requireNonNull(streams).out();
-            line().getErr().println(describe(export(client, new CheckedOutput(out))));
+        OutputArgument output = new OutputArgument(target(), name, force);
+        ExportWriter.Summary summary =
+                output.write(Objects.requireNonNull(streams).out(), (out, part) -> export(client, out));
+        if (!output.isFile()) {
+            line().getErr().println(describe(summary));
             return ExitCodes.OK;
         }
-        ExportWriter.Summary summary = AtomicFile.write(target(), name, force, (out, part) -> export(client, out));
         print(name + ": " + describe(summary), json -> {
             json.writeStringField("file", name);
             json.writeNumberField("keys", summary.keys());
@@ -88,7 +89,10 @@ public final class ExportCommand extends ClientCommand {
 
     private Path target() throws IOException {
         Path file = RawArguments.file(name);
-        if (name.endsWith("/") || (Files.exists(file) && !Files.isRegularFile(file))) {
+        if (name.equals("-")) {
+            return file;
+        }
+        if (name.endsWith("/") || Files.isDirectory(file)) {
             throw new IllegalArgumentException(name + " is not a regular file; use --prefix to select keys, and omit"
                     + " FILE to write to standard output");
         }
@@ -106,7 +110,8 @@ public final class ExportCommand extends ClientCommand {
         ExportWriter writer = new ExportWriter(out, prefix, progress);
         return backup == null
                 ? ClusterExport.run(client, prefix, requested, writer)
-                : BackupExport.run(backup, prefix, progress, writer);
+                : BackupExport.run(
+                        new BackupArgument(backup), Objects.requireNonNull(streams), prefix, progress, writer);
     }
 
     private static String describe(ExportWriter.Summary summary) {
@@ -115,23 +120,5 @@ public final class ExportCommand extends ClientCommand {
                 ? "; history is off, so this is not a snapshot of one revision if keys changed meanwhile"
                 : " at revision " + summary.revision();
         return "exported " + Progress.keys(summary.keys()) + leased + moment;
-    }
-
-    /** Reports the write errors that a {@link PrintStream} hides, such as a full disk or a closed pipe. */
-    private static final class CheckedOutput extends FilterOutputStream {
-        private final PrintStream stream;
-
-        CheckedOutput(PrintStream stream) {
-            super(stream);
-            this.stream = stream;
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            stream.write(bytes, from, length);
-            if (stream.checkError()) {
-                throw new IOException("cannot write to standard output; the export is incomplete");
-            }
-        }
     }
 }

@@ -140,4 +140,14 @@ final class BackupCommandTest {
                 .isEqualTo(2);
         assertThat(terminal.err()).contains("--keep needs a directory");
     }
+
+    @Test
+    void truncatedOrCorruptStreamExitsWith4() throws IOException {
+        for (int length : new int[] {0, backup().length - 1, 1 << 20}) {
+            terminal.clear();
+            terminal.answer(200, Arrays.copyOf(backup(), length));
+            assertThat(terminal.run("backup", "-")).isEqualTo(4);
+            assertThat(terminal.err()).contains("the backup cannot be used");
+        }
+    }
 }

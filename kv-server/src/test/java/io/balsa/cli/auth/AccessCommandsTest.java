@@ -215,4 +215,11 @@ final class AccessCommandsTest {
                     .endsWith(arguments.length == 0 ? "Bearer " + TOKEN : "Bearer balsa_other");
         }
     }
+
+    @Test
+    void tokenWrittenToADashIsPrinted() {
+        terminal.answer(201, MADE);
+        assertThat(terminal.run("token", "new", "app", "--write", "-")).isZero();
+        assertThat(terminal.out()).isEqualTo(TOKEN + "\n");
+    }
 }

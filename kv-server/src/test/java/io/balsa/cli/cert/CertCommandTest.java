@@ -1,8 +1,10 @@
 package io.balsa.cli.cert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cli.Terminal;
+import io.balsa.testkit.NamedPipe;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -188,5 +190,22 @@ final class CertCommandTest {
         }
         assertThat(cert("n1=10.0.0.1", "n1=10.0.0.2")).isEqualTo(2);
         assertThat(file("")).doesNotExist();
+    }
+
+    @Test
+    @Tag("slow")
+    void linksAreFollowedAndPipesRejected() throws Exception {
+        PemDirectory files = new PemDirectory(temporary);
+        Path target = Files.writeString(temporary.resolve("target"), "old");
+        Files.createSymbolicLink(files.key("linked"), target);
+        NamedPipe pipe = NamedPipe.create(files.key("piped"));
+        try (Keytool keytool = new Keytool()) {
+            IssuedCertificate issued = keytool.createAuthority(1);
+            files.write("linked", issued);
+            assertThatThrownBy(() -> files.write("piped", issued)).hasMessageContaining("not a regular file");
+        }
+        assertThat(files.key("linked")).isSymbolicLink();
+        assertThat(Files.readString(target)).startsWith("-----BEGIN PRIVATE KEY");
+        pipe.assertIsStillAPipe();
     }
 }

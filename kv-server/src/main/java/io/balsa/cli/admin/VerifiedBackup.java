@@ -1,0 +1,79 @@
+package io.balsa.cli.admin;
+
+import io.balsa.backup.BackupReader;
+import io.balsa.client.BalsaClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/** The size of a backup that was downloaded and found intact. */
+record VerifiedBackup(long bytes, long records) {
+    /** Downloads a backup, and then verifies the file behind {@code out}. */
+    static VerifiedBackup toFile(BalsaClient client, OutputStream out, Path file)
+            throws IOException, InterruptedException {
+        long bytes = client.backup(out);
+        try {
+            return new VerifiedBackup(bytes, BackupReader.check(file));
+        } catch (IOException corrupt) {
+            throw unusable(corrupt);
+        }
+    }
+
+    /** Downloads a backup while another thread verifies a copy of the stream, in constant memory. */
+    static VerifiedBackup toStream(BalsaClient client, OutputStream out) throws IOException, InterruptedException {
+        Pipe pipe = Pipe.open();
+        FutureTask<Long> records = new FutureTask<>(() -> check(pipe.source()));
+        new Thread(records, "backup-check").start();
+        long bytes;
+        try (OutputStream copy = Channels.newOutputStream(pipe.sink())) {
+            bytes = client.backup(new Tee(out, copy));
+        }
+        try {
+            return new VerifiedBackup(bytes, records.get());
+        } catch (ExecutionException corrupt) {
+            throw unusable(Objects.requireNonNull(corrupt.getCause()));
+        }
+    }
+
+    private static long check(Pipe.SourceChannel source) throws IOException {
+        try (InputStream in = Channels.newInputStream(source)) {
+            try {
+                return new BackupReader(in).check();
+            } catch (IOException corrupt) {
+                in.transferTo(OutputStream.nullOutputStream()); // Otherwise a broken pipe would hide the cause.
+                throw corrupt;
+            }
+        }
+    }
+
+    private static IOException unusable(Throwable cause) {
+        return new IOException("the backup cannot be used: " + cause.getMessage(), cause);
+    }
+
+    private static final class Tee extends OutputStream {
+        private final OutputStream first;
+        private final OutputStream second;
+
+        Tee(OutputStream first, OutputStream second) {
+            this.first = first;
+            this.second = second;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            first.write(bytes, from, length);
+            second.write(bytes, from, length);
+        }
+    }
+}
