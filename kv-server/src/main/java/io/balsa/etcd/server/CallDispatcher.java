@@ -120,7 +120,7 @@ final class CallDispatcher {
             refusal = CROSS_SITE;
         }
         Wire wire = isGrpc
-                ? new GrpcWire(request.response())
+                ? new GrpcWire(request)
                 : new JsonWire(request.response(), route.handler().method().kind());
         new ServerCall<>(connection, request, wire, isGrpc, route).start(refusal);
     }

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** gRPC over HTTP/2: each message follows a compression flag and a four-byte length, and the status is in the trailers. */
 final class GrpcWire implements Wire {
     static final int PREFIX_BYTES = 5;
+    static final CharSequence ENCODING = HttpHeaders.createOptimized("grpc-encoding");
     private static final String TYPE = "application/grpc";
     private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized(TYPE);
     private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
@@ -27,9 +29,12 @@ final class GrpcWire implements Wire {
 
     private final HttpServerResponse response;
 
-    GrpcWire(HttpServerResponse response) {
-        this.response = response;
+    GrpcWire(HttpServerRequest request) {
+        response = request.response();
         response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);
+        if (request.getHeader(ENCODING) != null) {
+            response.putHeader("grpc-accept-encoding", "gzip");
+        }
     }
 
     static boolean accepts(@Nullable String contentType) {

@@ -34,8 +34,6 @@ final class RequestReader<Q extends Message> {
     /** How long a stream waits when its client is over a rate limit. It is not failed, since it may carry many watches. */
     private static final long THROTTLE_MILLIS = 100;
 
-    private static final CharSequence GRPC_ENCODING = HttpHeaders.createOptimized("grpc-encoding");
-
     private final ServerCall<Q, ?> call;
     private final HttpServerRequest request;
     private final RequestDecoder decoder;
@@ -86,7 +84,7 @@ final class RequestReader<Q extends Message> {
         this.decoder = isGrpc
                 ? new GrpcDecoder(
                         isStream() ? STREAM_MESSAGE_BYTES_MAX : GrpcDecoder.MESSAGE_BYTES_MAX,
-                        request.getHeader(GRPC_ENCODING))
+                        request.getHeader(GrpcWire.ENCODING))
                 : new JsonDecoder(isStream() ? STREAM_MESSAGE_BYTES_MAX : JsonDecoder.MESSAGE_BYTES_MAX);
     }
 

@@ -139,6 +139,7 @@ final class EtcdServerTest {
         HttpClientRequest request = rawRequest(echo.port, Methods.PUT).putHeader("grpc-encoding", encoding);
         request.end(frame.setIntLE(frame.length() - Integer.BYTES, declared));
         assertThat(rawStatus(request)).startsWith(code + " ").contains(reason);
+        assertThat(request.response().await().getHeader("grpc-accept-encoding")).isEqualTo("gzip");
     }
 
     @Test
