@@ -33,7 +33,7 @@ public final class Passwords {
     static final long ATTEMPT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** OWASP's recommendation for PBKDF2 with HMAC-SHA-512. */
-    private static final int ITERATIONS = 210_000;
+    private static final int ITERATIONS = 220_000;
 
     private static final int SECRET_BITS = 256;
     private static final int REMEMBERED_MAX = 10_000;
