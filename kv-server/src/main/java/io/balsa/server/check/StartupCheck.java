@@ -18,6 +18,8 @@ import io.balsa.tls.CertificateHosts;
 import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StartupCheck {
     private static final String CERTIFICATE_EXPIRES = "certificate-expires";
+    private static final String SANDBOX_ADVICE = "Under systemd, also add the directory to the unit's ReadWritePaths.";
 
     private final ServerConfig config;
     private final StartupReport report = new StartupReport();
@@ -89,7 +92,7 @@ public final class StartupCheck {
                     "data-not-writable",
                     "--data-dir",
                     problem,
-                    "Run this as the server's user, and choose a directory that this user owns.");
+                    "Run this as the server's user, and choose a directory that this user owns. " + SANDBOX_ADVICE);
             return;
         }
         try {
@@ -114,7 +117,14 @@ public final class StartupCheck {
         if (Files.isDirectory(path) != directory) {
             return path + (directory ? " is not a directory" : " is a directory");
         }
-        return Files.isWritable(path) ? null : path + " is not writable for user " + System.getProperty("user.name");
+        try {
+            path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE);
+            return null;
+        } catch (IOException denied) {
+            String reason = denied instanceof FileSystemException failure ? failure.getReason() : null;
+            return path + " is not writable for user " + System.getProperty("user.name")
+                    + (reason == null ? "" : " (" + reason + ")");
+        }
     }
 
     private void tls(@Nullable TlsConfig tls) {
@@ -212,7 +222,7 @@ public final class StartupCheck {
             report.ignored(
                     "--audit-log",
                     "nothing is audited, because " + problem,
-                    "Choose a file that the server can write.");
+                    "Choose a file that the server can write. " + SANDBOX_ADVICE);
         }
     }
 
