@@ -3,9 +3,7 @@
 # `down` keeps the data, `down --volumes` deletes it.
 x-server: &server
   image: localhost/balsa
-  build:
-    context: ..
-    dockerfile: container/Containerfile
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]
@@ -20,6 +18,10 @@ x-peers: &peers
 services:
   n1:
     <<: *server
+    # Only one service builds the image, because parallel builds of the same tag can fail.
+    build:
+      context: ..
+      dockerfile: container/Containerfile
     ports: ["127.0.0.1:8081:8081"]
     volumes: ["n1:/var/lib/balsa"]
     environment:
