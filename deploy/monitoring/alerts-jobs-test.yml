@@ -44,3 +44,16 @@ tests:
             exp_annotations: {summary: "a: x is blocked on 2: unscheduled"}
           - exp_labels: {severity: warning, election: a, name: z, instance: "1", reason: timeout}
             exp_annotations: {summary: "a: z is blocked on 1: timeout"}
+  - name: an application in another namespace hides nothing
+    interval: 1m
+    input_series:
+      - {series: 'balsa_election_leader{election="a", namespace="prod"}', values: "0x10"}
+      - {series: 'balsa_election_leader{election="a", namespace="staging"}', values: "1x10"}
+      - {series: 'balsa_job_last_success_age_seconds{election="a", name="x", namespace="prod"}', values: "97200x10"}
+      - {series: 'balsa_job_last_success_age_seconds{election="a", name="x", namespace="staging"}', values: "100x10"}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: group by (alertname, namespace) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="BalsaElectionHasNoLeader", namespace="prod"}', value: 1}
+          - {labels: '{alertname="BalsaJobHasNotSucceeded", namespace="prod"}', value: 1}

@@ -20,7 +20,7 @@ tests:
         alertname: BalsaNoLeader
         exp_alerts:
           - exp_labels: {severity: critical, job: a}
-            exp_annotations: {summary: "a: the cluster has no leader and cannot accept writes"}
+            exp_annotations: {summary: "a: no server reports a leader; the cluster is unavailable or cannot be scraped"}
   - name: a state that approaches its quota
     interval: 15s
     input_series:
@@ -98,3 +98,35 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: a}
             exp_annotations: {summary: "a: a write takes 500ms on average"}
+  - name: a healthy cluster with the same job name hides no outage
+    interval: 15s
+    input_series:
+      - {series: 'balsa_raft_has_leader{job="a", namespace="staging"}', values: "1x40"}
+      - {series: 'balsa_raft_is_leader{job="a", namespace="staging"}', values: "1x40"}
+      - {series: 'balsa_raft_has_leader{job="a", namespace="leaderless"}', values: "0x40"}
+      - {series: 'balsa_raft_has_leader{job="a", namespace="down"}', values: "1x4 stale"}
+      - {series: 'balsa_raft_has_leader{job="a", namespace="staging", cluster="west"}', values: "0x40"}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: group by (alertname, cluster, namespace) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="BalsaNoLeader", namespace="leaderless"}', value: 1}
+          - {labels: '{alertname="BalsaNoLeader", namespace="down"}', value: 1}
+          - {labels: '{alertname="BalsaNoLeader", namespace="staging", cluster="west"}', value: 1}
+  - name: scrapes that never succeeded alert only for Balsa's targets
+    interval: 15s
+    input_series:
+      - {series: 'up{job="balsa"}', values: "0x40"}
+      - {series: 'up{job="labeled", balsa="server"}', values: "0x40"}
+      - {series: 'up{job="unrelated"}', values: "0x40"}
+      - {series: 'up{job="partly", instance="n1"}', values: "0x40"}
+      - {series: 'balsa_raft_has_leader{job="partly", instance="n2"}', values: "1x40"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: group by (alertname, job) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="BalsaNoLeader", job="balsa"}', value: 1}
+          - {labels: '{alertname="BalsaNoLeader", job="labeled"}', value: 1}
+          - {labels: '{alertname="BalsaScrapeFailing", job="balsa"}', value: 1}
+          - {labels: '{alertname="BalsaScrapeFailing", job="labeled"}', value: 1}
+          - {labels: '{alertname="BalsaScrapeFailing", job="partly"}', value: 1}

@@ -1,26 +1,39 @@
-# Prometheus alert rules. Scrape each cluster as a separate job, because the rules identify clusters by the `job` label.
+# Prometheus alert rules. Each Balsa cluster needs its own combination of the target labels `cluster`, `namespace` and `job`, of
+# which only `job` is required. docs/operating/monitoring.md#prometheus describes the setup.
 # docs/operating/troubleshooting.md#alerts describes how to respond to each alert.
 groups:
   - name: balsa
     rules:
-      - alert: BalsaNoLeader
-        # The second condition detects that all servers are down: the cluster had series within the last hour but has none now.
+      - record: balsa:cluster:monitored
+        # One series for each cluster that has targets, even if all scrapes fail. The rule reads its own result, so it remembers
+        # a cluster that it has recognized only by its metrics.
         expr: >-
-          max by (job) (balsa_raft_has_leader) == 0
-          or group by (job) (last_over_time(balsa_raft_has_leader[1h])) unless group by (job) (balsa_raft_has_leader)
+          group by (cluster, namespace, job) (
+            balsa_raft_has_leader or up{job="balsa"} or up{balsa="server"}
+            or (up and on (cluster, namespace, job) last_over_time(balsa:cluster:monitored[1d])))
+      - alert: BalsaNoLeader
+        # A cluster that has had no targets for an hour counts as deleted.
+        expr: >-
+          last_over_time(balsa:cluster:monitored[1h])
+          unless on (cluster, namespace, job) balsa_raft_has_leader == 1
         for: 15s
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.job }}: the cluster has no leader and cannot accept writes"}
+        annotations: {summary: "{{ $labels.job }}: no server reports a leader; the cluster is unavailable or cannot be scraped"}
+      - alert: BalsaScrapeFailing
+        expr: up == 0 and on (cluster, namespace, job) balsa:cluster:monitored
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: the server is down, unreachable or denies the scrape"}
       - alert: BalsaOutOfRoom
-        expr: max by (job) (balsa_store_short) == 1
+        expr: max by (cluster, namespace, job) (balsa_store_short) == 1
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.job }}: out of disk space or over quota; writes that add data are rejected"}
       - alert: BalsaStatesDiffer
-        expr: max by (job) (increase(balsa_divergence_mismatches_total[15m])) > 0
+        expr: max by (cluster, namespace, job) (increase(balsa_divergence_mismatches_total[15m])) > 0
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.job }}: a server's data has diverged from the other replicas"}
       - alert: BalsaServerSilent
-        expr: max by (job, peer) (balsa_raft_peer_contact_seconds) > 15
+        expr: max by (cluster, namespace, job, peer) (balsa_raft_peer_contact_seconds) > 15
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: {{ $labels.peer }} is not responding to the leader"}
@@ -34,31 +47,32 @@ groups:
         expr: >-
           balsa_raft_sustained_delay_seconds >= 0.1
           or (balsa_raft_sustained_delay_seconds >= 0.025)
-          >= on (job) group_left () 4 * min by (job) (max by (job, instance) (balsa_raft_sustained_delay_seconds))
+          >= on (cluster, namespace, job) group_left ()
+          4 * min by (cluster, namespace, job) (max by (cluster, namespace, job, instance) (balsa_raft_sustained_delay_seconds))
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }}: slow {{ $labels.cause }} delays its work by {{ $value | humanizeDuration }}"}
       - alert: BalsaServerCutOff
         expr: >-
           (balsa_raft_has_leader == 0 unless balsa_raft_stalled_seconds > 0)
-          and on (job) max by (job) (balsa_raft_is_leader) == 1
+          and on (cluster, namespace, job) max by (cluster, namespace, job) (balsa_raft_is_leader) == 1
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }}: the server is running, but has no contact with the leader"}
       - alert: BalsaSlowWrites
         expr: >-
-          sum by (job) (rate(balsa_proposals_commit_seconds_sum[5m]))
-          / sum by (job) (rate(balsa_proposals_commit_seconds_count[5m])) > 0.25
+          sum by (cluster, namespace, job) (rate(balsa_proposals_commit_seconds_sum[5m]))
+          / sum by (cluster, namespace, job) (rate(balsa_proposals_commit_seconds_count[5m])) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: a write takes {{ $value | humanizeDuration }} on average"}
       - alert: BalsaServerBehind
-        expr: max by (job, peer) (balsa_raft_peer_lag_entries) > 10000
+        expr: max by (cluster, namespace, job, peer) (balsa_raft_peer_lag_entries) > 10000
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: {{ $labels.peer }} is {{ $value }} log entries behind the leader"}
       - alert: BalsaManyElections
-        expr: max by (job) (increase(balsa_raft_leader_changes_total[15m])) > 3
+        expr: max by (cluster, namespace, job) (increase(balsa_raft_leader_changes_total[15m])) > 3
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: the leader changed {{ $value | printf \"%.0f\" }} times in 15 minutes"}
       - alert: BalsaSlowDisk
@@ -85,12 +99,15 @@ groups:
         annotations: {summary: "{{ $labels.instance }}: the TLS certificate expires in {{ $value | humanizeDuration }}"}
       - alert: BalsaBackupTooOld
         # Fires only for clusters that have been backed up. Each server reports the last backup it has served since it started.
-        expr: time() - max by (job) (max_over_time(balsa_backup_last_timestamp_seconds[30d])) > 36 * 3600
+        expr: time() - max by (cluster, namespace, job) (max_over_time(balsa_backup_last_timestamp_seconds[30d])) > 36 * 3600
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: the last backup is {{ $value | humanizeDuration }} old"}
       - alert: BalsaBackupMissing
-        # Applies only to targets labeled backups="expected". Also fires if no backup has ever succeeded, or none within 30 days.
-        expr: group by (job) (up{backups="expected"}) unless group by (job) (max_over_time(balsa_backup_last_timestamp_seconds[36h]))
+        # Fires if no backup has ever succeeded, or none since the servers restarted. The target label backups="none" disables it.
+        expr: >-
+          balsa:cluster:monitored
+          unless on (cluster, namespace, job) up{backups="none"}
+          unless on (cluster, namespace, job) max_over_time(balsa_backup_last_timestamp_seconds[36h])
         for: 36h
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: no server reports a backup"}
