@@ -1,3 +1,7 @@
+# The name of the resources, NAME below; if empty, the name of the release. Required in a subchart.
+# Never change it for an existing cluster: the new name would be a new, empty cluster.
+fullnameOverride: ""
+
 # An image built from deploy/container/Containerfile, in a registry that the cluster can reach.
 image: balsa:0.3.0-SNAPSHOT
 imagePullPolicy: IfNotPresent
@@ -15,14 +19,18 @@ maintenance: false
 # With {etcd-port: 2379}, the Services and the NetworkPolicy include that port: see docs/using/etcd.md.
 settings: {}
 
+# Additional environment variables of the servers. Example: [{name: BALSA_LOG_LEVEL, value: DEBUG}]
+env: []
+
 storage:
+  # To change it later, see docs/operating/runbooks/helm.md#grow-the-volumes.
   size: 20Gi
   # Storage class; if empty, the default class is used. Choose disks with low fsync latency, because every write waits for fsync.
   className: ""
 
 # Allow memory for the heap, another 50% of the heap size for buffered responses, 64 MiB for watch history (watch-mb),
 # 150 MiB for the JVM, and 20 to 40 MiB per million keys. Heavy overwriting of large values uses up to 450 MiB more
-# (write-buffer-mb), or less under a lower limit.
+# (write-buffer-mb). Under a lower limit, down to 512 MiB, the server reduces its buffers.
 # Do not set a CPU limit: a throttled server can miss heartbeats and be treated as failed.
 resources:
   requests: {cpu: 500m, memory: 768Mi}
@@ -36,7 +44,7 @@ javaOptions: ""
 
 tls:
   # Name of a Secret with the keys tls.crt, tls.key and ca.crt. If empty, TLS is disabled.
-  # The certificate must be valid for *.RELEASE-servers.NAMESPACE.svc and RELEASE.NAMESPACE.svc.
+  # The certificate must be valid for *.NAME-servers.NAMESPACE.svc and NAME.NAMESPACE.svc.
   secretName: ""
 
 auth:
@@ -46,7 +54,7 @@ auth:
 
 # Pod anti-affinity: `preferred` lets servers share a node if there are too few nodes; `required` does not.
 separateNodes: preferred
-# Spreads the servers evenly over zones: `preferred` if possible; `required` leaves a pod pending otherwise.
+# Spreads the servers evenly over zones: `preferred` if possible; `required` leaves pods pending until three zones have nodes.
 # A cluster needs three zones to survive the loss of any one.
 separateZones: preferred
 # If not empty, these replace `separateZones`. A constraint without a labelSelector applies to this release's servers.
@@ -54,6 +62,10 @@ topologySpreadConstraints: []
 # These two also apply to the backup pods.
 nodeSelector: {}
 tolerations: []
+
+# Overrides fields in the security context of all pods. By default, runAsUser, runAsGroup and fsGroup are 10001, except on
+# OpenShift, which assigns them.
+podSecurityContext: {}
 
 # Priority class and annotations of the server pods.
 priorityClassName: ""
@@ -75,7 +87,7 @@ backup:
   tokenSecretName: ""
   # Name of a Secret with a client certificate in tls.crt and tls.key. Required for mutual TLS (settings.tls-client-auth).
   tlsSecretName: ""
-  # The claim RELEASE-backups, which `helm uninstall` keeps. It must hold one more backup than `keep`.
+  # The claim NAME-backups, which `helm uninstall` and Argo CD keep. It must hold one more backup than `keep`.
   # If the class binds volumes on first use, `helm --wait` does not finish before the first job has started.
   storage:
     size: 64Gi
@@ -84,7 +96,7 @@ backup:
   existingClaim: ""
   resources: {}
   podAnnotations: {}
-  # Runs the pod RELEASE-backups, which mounts the backups at /backups. Turn it off after use: it can block the job's volume.
+  # Runs the pod NAME-backups, which mounts the backups at /backups. Turn it off after use: it can block the job's volume.
   reader: false
 
 # Restricts the Raft port to the Balsa pods. Requires a network plugin that enforces NetworkPolicy.
@@ -93,7 +105,12 @@ networkPolicy: true
 # Creates a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:
   enabled: false
+  # Labels of the ServiceMonitor and the PrometheusRule, by which your Prometheus selects them.
   labels: {}
+  # Creates a PrometheusRule with the alert BalsaNoTargets. Load the other alerts once, from deploy/monitoring/alerts.yml.
+  noTargetsAlert: true
+  # Enables the alert BalsaBackupMissing even without backup.enabled, for backups that you take in another way.
+  expectBackups: false
   # Name of a Secret whose key `token` holds a token with permission to view the cluster. Required if authentication is enabled.
   tokenSecretName: ""
   # Name of a Secret with a client certificate in tls.crt and tls.key. Required for mutual TLS (settings.tls-client-auth).

@@ -125,6 +125,8 @@ metadata:
     app.kubernetes.io/name: balsa
     app.kubernetes.io/instance: balsa
     app.kubernetes.io/component: servers
+    # For the ServiceMonitor. Argo CD may overwrite the instance label with the name of its application.
+    balsa/cluster: balsa
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -168,11 +170,11 @@ spec:
       # Balsa does not use the environment variables that Kubernetes adds for each service.
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       affinity:

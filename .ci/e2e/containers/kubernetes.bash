@@ -9,6 +9,8 @@ for command in helm kubectl kube-apiserver etcd; do
 done
 cd "$(mktemp -d -p "$WORK")" || exit
 account=$PWD/account
+POD_USER=10001:10001
+FS_GROUP=10001
 export KUBECONFIG=$PWD/kubeconfig KUBECACHEDIR=$PWD/cache
 
 start_api_server() {
@@ -36,6 +38,16 @@ END
 
 k() { command kubectl "$@"; }
 
+# Defines the Prometheus Operator's resource types, without their schemas.
+define_monitoring_resources() {
+  jq -n '("ServiceMonitor", "PrometheusRule") | "\(ascii_downcase)s" as $plural |
+    {apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: {name: "\($plural).monitoring.coreos.com"},
+      spec: {group: "monitoring.coreos.com", scope: "Namespaced", names: {plural: $plural, kind: .},
+        versions: [{name: "v1", served: true, storage: true,
+          schema: {openAPIV3Schema: {type: "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}' | k create -f - >/dev/null
+  await 60 "the resource types" k get servicemonitors,prometheusrules
+}
+
 # Creates the network and the service account token. The chart must be installed.
 prepare_pods() {
   podman network create pods >/dev/null
@@ -51,11 +63,12 @@ start() {
   local pod=balsa-$1 variables=()
   mapfile -t variables < <(jq -r --arg pod "$pod" '.env[] | select(.value) |
     "--env=\(.name)=\(.value | gsub("\\$\\(POD_NAME\\)"; $pod) | gsub("\\$\\(POD_NAMESPACE\\)"; "default"))"' container.json)
+  install -d -g "$FS_GROUP" -m 2770 "claims/data-$pod"
   podman run --detach --name "$pod" --hostname "$pod" --restart always --no-healthcheck --read-only --cap-drop ALL \
     --security-opt no-new-privileges --network pods --network-alias "$pod.balsa-servers.default.svc" \
-    --add-host "kubernetes.default.svc:$gateway" --volume "$pod:/var/lib/balsa" \
+    --add-host "kubernetes.default.svc:$gateway" --volume "$PWD/claims/data-$pod:/var/lib/balsa" \
     --volume "$account:/var/run/secrets/kubernetes.io/serviceaccount:ro" --volume "$PWD/run:/run/balsa:ro" \
-    --env "POD_NAME=$pod" --env POD_NAMESPACE=default \
+    --user "$POD_USER" --group-add "$FS_GROUP" --env "POD_NAME=$pod" --env POD_NAMESPACE=default \
     "${variables[@]}" --entrypoint "$(jq -c .command container.json)" localhost/balsa >/dev/null
 }
 
@@ -69,6 +82,8 @@ end() {
 }
 
 crash() { podman rm --force --time 0 "balsa-$1" >/dev/null; }
+lose_volume() { rm -r "claims/data-balsa-$1"; }
+
 # ask ORDINAL PATH [CURL-OPTION…]: a request from within that pod, as its variables have it.
 ask() {
   # shellcheck disable=SC2016 # For the inner shell.

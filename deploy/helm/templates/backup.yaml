@@ -1,11 +1,11 @@
 {{- /* An upgrade from an earlier chart with --reuse-values does not see the defaults in values.yaml, so they are repeated here. */}}
 {{- $backup := .Values.backup | default dict }}
-{{- $claim := $backup.existingClaim | default (printf "%s-backups" .Release.Name) }}
+{{- $claim := $backup.existingClaim | default (printf "%s-backups" (include "balsa.name" .)) }}
 
 {{- /* These must differ from the servers' labels, or the Services and the disruption budget would include the backup pods. */}}
 {{- define "balsa.backupLabels" -}}
 app.kubernetes.io/name: balsa-backup
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ include "balsa.name" . }}
 {{- end }}
 
 {{- if $backup.enabled }}
@@ -28,6 +28,7 @@ metadata:
   annotations:
     # The backups outlive the release.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   accessModes: [ReadWriteOnce]
   {{- with $storage.className }}
@@ -41,7 +42,7 @@ spec:
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ .Release.Name }}-backup
+  name: {{ include "balsa.name" . }}-backup
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "balsa.backupLabels" . | nindent 4 }}
@@ -72,7 +73,7 @@ spec:
               command: [balsa, backup, --keep, "{{ $backup.keep | default 14 | int }}", --timeout, 60s, /backups]
               env:
                 - name: BALSA_ENDPOINTS
-                  value: {{ include "balsa.scheme" . }}://{{ .Release.Name }}.{{ .Release.Namespace }}.svc:8081
+                  value: {{ include "balsa.scheme" . }}://{{ include "balsa.name" . }}.{{ .Release.Namespace }}.svc:8081
                 {{- if .Values.tls.secretName }}
                 - name: BALSA_CACERT
                   value: /run/balsa/ca/ca.crt
@@ -129,7 +130,7 @@ spec:
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ .Release.Name }}-backups
+  name: {{ include "balsa.name" . }}-backups
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "balsa.backupLabels" . | nindent 4 }}

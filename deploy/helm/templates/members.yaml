@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-record
+  name: {{ include "balsa.name" . }}-record
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "balsa.selector" . | nindent 4 }}
@@ -20,11 +20,11 @@ metadata:
 rules:
   - apiGroups: [apps]
     resources: [statefulsets/scale]
-    resourceNames: [{{ .Release.Name }}]
+    resourceNames: [{{ include "balsa.name" . }}]
     verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [{{ .Release.Name }}-record]
+    resourceNames: [{{ include "balsa.name" . }}-record]
     verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -34,8 +34,8 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ .Release.Name }}
+  name: {{ include "balsa.name" . }}
 subjects:
   - kind: ServiceAccount
-    name: {{ .Release.Name }}
+    name: {{ include "balsa.name" . }}
     namespace: {{ .Release.Namespace }}

@@ -1,30 +1,34 @@
 {{- if .Values.serviceMonitor.enabled }}
+{{- if and .Values.auth.secretName (not .Values.serviceMonitor.tokenSecretName) }}
+{{- fail "serviceMonitor.enabled needs serviceMonitor.tokenSecretName if authentication is enabled: see docs/operating/runbooks/helm.md" }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "balsa.selector" . | nindent 4 }}
+  {{- include "balsa.metadata" . | nindent 2 }}
     {{- with .Values.serviceMonitor.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The alert rules expect a separate job for each cluster.
-  jobLabel: app.kubernetes.io/instance
+  # The alert rules expect a separate job for each cluster of a namespace.
+  jobLabel: balsa/cluster
   selector:
     matchLabels:
-      {{- include "balsa.selector" . | nindent 6 }}
-      app.kubernetes.io/component: servers
+      balsa/cluster: {{ include "balsa.name" . }}
   endpoints:
     - port: http
       path: /metrics
       scheme: {{ include "balsa.scheme" . }}
+      relabelings:
+        - {action: replace, targetLabel: balsa, replacement: server}
+        {{- if not (or (.Values.backup).enabled .Values.serviceMonitor.expectBackups) }}
+        - {action: replace, targetLabel: backups, replacement: none}
+        {{- end }}
       {{- with .Values.tls.secretName }}
       tlsConfig:
         ca:
           secret: {name: {{ . }}, key: ca.crt}
-        serverName: {{ $.Release.Name }}.{{ $.Release.Namespace }}.svc
+        serverName: {{ include "balsa.name" $ }}.{{ $.Release.Namespace }}.svc
         {{- if include "balsa.mutualTls" $ }}
         {{- $client := required "settings.tls-client-auth needs serviceMonitor.tlsSecretName" $.Values.serviceMonitor.tlsSecretName }}
         cert:

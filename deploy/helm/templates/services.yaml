@@ -22,11 +22,13 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-servers
+  name: {{ include "balsa.name" . }}-servers
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "balsa.selector" . | nindent 4 }}
     app.kubernetes.io/component: servers
+    # For the ServiceMonitor. Argo CD may overwrite the instance label with the name of its application.
+    balsa/cluster: {{ include "balsa.name" . }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

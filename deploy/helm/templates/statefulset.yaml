@@ -3,6 +3,14 @@
 {{- end }}
 {{- if and (include "balsa.mutualTls" .) (not .Values.tls.secretName) }}
 {{- fail "settings.tls-client-auth needs tls.secretName" }}
+{{- end }}
+{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "balsa.name" .) | dig "spec" "volumeClaimTemplates" list }}
+{{- $old := .spec.resources.requests.storage }}
+{{- $new := $.Values.storage.size }}
+{{- /* Kubernetes stores 1024Gi as 1Ti, so sizes in different units are left for it to compare. */}}
+{{- if and (ne $old $new) (eq (trimAll "0123456789" $old) (trimAll "0123456789" $new)) }}
+{{- fail (printf "an upgrade cannot change storage.size from %s to %s: see docs/operating/runbooks/helm.md#grow-the-volumes" $old $new) }}
+{{- end }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -10,7 +18,7 @@ metadata:
   {{- include "balsa.metadata" . | nindent 2 }}
 spec:
   replicas: {{ include "balsa.replicas" . }}
-  serviceName: {{ .Release.Name }}-servers
+  serviceName: {{ include "balsa.name" . }}-servers
   # Pods start in parallel, because none is ready until a majority is running. Upgrades still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
@@ -28,7 +36,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      serviceAccountName: {{ .Release.Name }}
+      serviceAccountName: {{ include "balsa.name" . }}
       # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
       {{- include "balsa.pod" . | nindent 6 }}
@@ -59,7 +67,13 @@ spec:
         {{- else }}
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: {{ eq (toString .Values.separateZones) "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          {{- if eq (toString .Values.separateZones) "required" }}
+          whenUnsatisfiable: DoNotSchedule
+          # Otherwise only zones that currently have nodes count, and zonal volumes would make that placement permanent.
+          minDomains: 3
+          {{- else }}
+          whenUnsatisfiable: ScheduleAnyway
+          {{- end }}
           labelSelector:
             matchLabels:
               {{- include "balsa.selector" . | nindent 14 }}
@@ -74,10 +88,10 @@ spec:
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: BALSA_SERVER_CLUSTER_ID
-              value: {{ .Release.Name }}
+              value: {{ include "balsa.name" . }}
             # Used by `balsa` commands that run in this container.
             - name: BALSA_ENDPOINTS
-              value: {{ include "balsa.scheme" . }}://$(POD_NAME).{{ .Release.Name }}-servers.$(POD_NAMESPACE).svc:8081
+              value: {{ include "balsa.scheme" . }}://$(POD_NAME).{{ include "balsa.name" . }}-servers.$(POD_NAMESPACE).svc:8081
             {{- with .Values.tls.secretName }}
             - name: BALSA_SERVER_TLS_CERT
               value: /run/balsa/tls/tls.crt
@@ -117,6 +131,9 @@ spec:
             {{- range $name, $value := .Values.settings }}
             - name: BALSA_SERVER_{{ $name | upper | replace "-" "_" }}
               value: {{ if kindIs "float64" $value }}{{ $value | int64 | quote }}{{ else }}{{ $value | quote }}{{ end }}
+            {{- end }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - {name: http, containerPort: 8081}
