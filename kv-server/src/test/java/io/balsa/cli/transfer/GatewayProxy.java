@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Forwards calls to a JSON gateway, and lets a test act before each one. */
 final class GatewayProxy implements AutoCloseable {
-    /** Returns an error to send instead of the response, or null to forward the call. */
+    /** Returns the JSON of a response or an error, or null to forward the call. */
     interface Hook {
         @Nullable
         String before(String method, String body);
@@ -22,8 +22,10 @@ final class GatewayProxy implements AutoCloseable {
         proxy.createContext("/v3/", exchange -> {
             String path = exchange.getRequestURI().getPath();
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            String error = hook.before(path.substring("/v3/".length()), body);
-            EtcdClient.Reply reply = error == null ? server.post(path, body) : new EtcdClient.Reply(500, error);
+            String json = hook.before(path.substring("/v3/".length()), body);
+            EtcdClient.Reply reply = json == null
+                    ? server.post(path, body)
+                    : new EtcdClient.Reply(json.contains("header") ? 200 : 500, json);
             byte[] bytes = reply.body().getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(reply.status(), bytes.length);
             exchange.getResponseBody().write(bytes);

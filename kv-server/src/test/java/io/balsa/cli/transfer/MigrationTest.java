@@ -21,6 +21,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.process.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,6 +187,22 @@ final class MigrationTest {
         }
         assertThat(migrate().succeeded().out()).contains("172 created", "128 unchanged");
         assertThat(target.server.contents()).isEqualTo(source.server.contents());
+    }
+
+    @Test
+    void logsInAgainWhenItsTokenHasExpired(@TempDir Path directory) throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "secret\n");
+        AtomicInteger logins = new AtomicInteger();
+        try (GatewayProxy proxy = new GatewayProxy(source.etcd, (method, body) -> {
+            if (method.equals("auth/authenticate") && body.contains("\"secret\"")) {
+                return "{\"header\":{},\"token\":\"" + logins.incrementAndGet() + "\"}";
+            }
+            return logins.get() < 2 ? "{\"code\":16,\"message\":\"etcdserver: invalid auth token\"}" : null;
+        })) {
+            run(proxy.url(), target.url, "--source-password-file", password.toString())
+                    .succeeded();
+        }
+        assertThat(logins).hasValue(2);
     }
 
     @Test
