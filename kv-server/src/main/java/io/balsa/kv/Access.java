@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * roles grants.
  */
 public final class Access {
-    public static final Access OFF = new Access(false, false, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    public static final int SESSION_EPOCH_MAX = (1 << 24) - 1;
+
+    public static final Access OFF = new Access(false, false, 0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     /** A stored token: the user that it authenticates, its metadata, and a salt if it is derived from a {@link Password}. */
     public record Token(String user, TokenDetails details, Password.@Nullable Salt salt) {
@@ -26,6 +28,7 @@ public final class Access {
 
     private final boolean authEnabled;
     private final boolean turnedOff;
+    private final int sessionEpoch;
     private final long firstExpiryMillis;
     private final Map<String, Role> roles;
     private final Map<String, List<String>> users;
@@ -35,11 +38,13 @@ public final class Access {
     private Access(
             boolean authEnabled,
             boolean turnedOff,
+            int sessionEpoch,
             Map<String, Role> roles,
             Map<String, List<String>> users,
             Map<Credential, Token> tokens) {
         this.authEnabled = authEnabled;
         this.turnedOff = turnedOff;
+        this.sessionEpoch = sessionEpoch;
         this.firstExpiryMillis = tokens.values().stream()
                 .mapToLong(token -> token.details().expiresMillis())
                 .min()
@@ -61,7 +66,7 @@ public final class Access {
             Map<String, Role> roles,
             Map<String, List<String>> users,
             Map<Credential, Token> tokens) {
-        return new Access(authEnabled, false, roles, users, tokens);
+        return new Access(authEnabled, false, 0, roles, users, tokens);
     }
 
     public boolean isAuthEnabled() {
@@ -71,6 +76,14 @@ public final class Access {
     /** Whether authentication is off because an operator turned it off, rather than never having been on. */
     public boolean isTurnedOff() {
         return turnedOff;
+    }
+
+    /**
+     * Returns the number that tells current sessions of the etcd port from those that began before authentication was
+     * last turned on. It is 0 unless that was done by {@link AccessEdit.EnableWithoutOperator}.
+     */
+    public int sessionEpoch() {
+        return sessionEpoch;
     }
 
     /** Whether this token is stored but has expired. Reads the clock only if any token has an expiry. */
@@ -175,7 +188,12 @@ public final class Access {
     }
 
     private List<String> rolesOf(@Nullable String user) {
-        return user == null ? List.of() : users.getOrDefault(user, List.of());
+        List<String> stored = user == null ? null : users.get(user);
+        if (stored != null) {
+            return stored;
+        }
+        // The server acts as the operator even if that user does not exist. No client can then have this name.
+        return Role.OPERATOR.equals(user) ? List.of(Role.OPERATOR) : List.of();
     }
 
     /** Returns the role with this name, which may be the built-in operator role, or null if there is none. */
@@ -200,27 +218,31 @@ public final class Access {
     public Access withAuthEnabled(boolean enabled, boolean explicitlyOff) {
         return enabled == authEnabled && explicitlyOff == turnedOff
                 ? this
-                : new Access(enabled, explicitlyOff, roles, users, tokens);
+                : new Access(enabled, explicitlyOff, enabled ? sessionEpoch : 0, roles, users, tokens);
+    }
+
+    public Access withSessionEpoch(int epoch) {
+        return new Access(authEnabled, turnedOff, epoch, roles, users, tokens);
     }
 
     /** Returns a copy with this role, or without it if {@code role} is null. */
     public Access withRole(String name, @Nullable Role role) {
-        return new Access(authEnabled, turnedOff, with(roles, name, role), users, tokens);
+        return new Access(authEnabled, turnedOff, sessionEpoch, with(roles, name, role), users, tokens);
     }
 
     /** Returns a copy with this user, or without it if {@code roleNames} is null. */
     public Access withUser(String name, @Nullable List<String> roleNames) {
-        return new Access(authEnabled, turnedOff, roles, with(users, name, roleNames), tokens);
+        return new Access(authEnabled, turnedOff, sessionEpoch, roles, with(users, name, roleNames), tokens);
     }
 
     /** Returns a copy with these users. The map must not be modified afterwards. */
     public Access withUsers(Map<String, List<String>> all) {
-        return new Access(authEnabled, turnedOff, roles, all, tokens);
+        return new Access(authEnabled, turnedOff, sessionEpoch, roles, all, tokens);
     }
 
     /** Returns a copy with this token, or without it if {@code stored} is null. */
     public Access withToken(Credential token, @Nullable Token stored) {
-        return new Access(authEnabled, turnedOff, roles, users, with(tokens, token, stored));
+        return new Access(authEnabled, turnedOff, sessionEpoch, roles, users, with(tokens, token, stored));
     }
 
     private static <K extends Comparable<K>, V> Map<K, V> with(Map<K, V> map, K key, @Nullable V value) {

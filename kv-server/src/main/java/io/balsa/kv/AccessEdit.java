@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface AccessEdit extends AccessCommand {
     int VERSION = 7;
 
+    /** The version of the edits that keep etcd's API apart from the built-in operator and from native permissions. */
+    int SEPARATION_VERSION = 8;
+
     /** The name of etcd's administrator and of that user's role. The role is created with all permissions. */
     String ROOT = "root";
 
@@ -97,7 +100,64 @@ public sealed interface AccessEdit extends AccessCommand {
         }
     }
 
-    /** Turns authentication on if the user {@link #ROOT} may operate the cluster. The operator user is left without tokens. */
+    /** Like a {@link SetGrant} that grants, but keeps the lock permission on these keys, which etcd's API cannot express. */
+    record SetGrantKeepingLock(String role, Role.Grant grant) implements AccessEdit {
+        public SetGrantKeepingLock {
+            Role.checkName(role);
+        }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onSetGrantKeepingLock(this);
+        }
+
+        @Override
+        public int version() {
+            return SEPARATION_VERSION;
+        }
+    }
+
+    /**
+     * Turns authentication on if the user {@link #ROOT} may operate the cluster. It does not create the operator user,
+     * and deletes the tokens of an existing one.
+     *
+     * @param sessionEpoch the new {@link Access#sessionEpoch}, from 1 to {@link Access#SESSION_EPOCH_MAX}
+     */
+    record EnableWithoutOperator(int sessionEpoch) implements AccessEdit {
+        public EnableWithoutOperator {
+            if (sessionEpoch < 1 || sessionEpoch > Access.SESSION_EPOCH_MAX) {
+                throw new IllegalArgumentException("invalid session epoch " + sessionEpoch);
+            }
+        }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onEnableWithoutOperator(this);
+        }
+
+        @Override
+        public int version() {
+            return SEPARATION_VERSION;
+        }
+    }
+
+    /**
+     * Deletes the operator user. While authentication is on, that user must have no token other than a password, and
+     * {@link #ROOT} must be able to operate the cluster.
+     */
+    record RemoveOperator() implements AccessEdit {
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onRemoveOperator(this);
+        }
+
+        @Override
+        public int version() {
+            return SEPARATION_VERSION;
+        }
+    }
+
+    /** Like {@link EnableWithoutOperator}, but creates the operator user. Only release 0.2.0 proposes it. */
     record EnableForRoot() implements AccessEdit {
         @Override
         public <R> R accept(EditHandler<R> handler) {
@@ -118,6 +178,12 @@ public sealed interface AccessEdit extends AccessCommand {
         R onRemoveRole(RemoveRole remove);
 
         R onSetGrant(SetGrant set);
+
+        R onSetGrantKeepingLock(SetGrantKeepingLock set);
+
+        R onEnableWithoutOperator(EnableWithoutOperator enable);
+
+        R onRemoveOperator(RemoveOperator remove);
 
         R onEnableForRoot(EnableForRoot enable);
     }

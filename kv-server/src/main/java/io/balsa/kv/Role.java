@@ -18,7 +18,7 @@ public record Role(String name, List<Grant> grants, ClusterPermission cluster) {
             + " characters: ASCII letters, digits, . _ - @ : or inner spaces";
 
     /**
-     * The name of the built-in role with all permissions, and of the user who always has it. Neither can be deleted.
+     * The name of the built-in role with all permissions, and of the user who always has it.
      */
     public static final String OPERATOR = "operator";
 
@@ -95,6 +95,14 @@ public record Role(String name, List<Grant> grants, ClusterPermission cluster) {
             throw new IllegalArgumentException("a role can have at most " + GRANTS_MAX + " grants");
         }
         grants = List.copyOf(grants);
+    }
+
+    /** Returns the permissions of the grants on exactly these keys, as a mask of {@link Permission#bit}s. */
+    public int permissionsOn(KeyRange keys) {
+        return grants.stream()
+                .filter(grant -> grant.keys.equals(keys))
+                .mapToInt(Grant::permissions)
+                .reduce(0, (all, more) -> all | more);
     }
 
     /** Returns whether a single grant gives this permission on the whole range. */

@@ -107,6 +107,7 @@ final class Applier {
     }
 
     private @Nullable Outcome begin(LogEntry entry) {
+        reads.beforeEntry();
         if (entry.isNoOp()) {
             stateMachine.applyNoOp(entry.index());
             return null;

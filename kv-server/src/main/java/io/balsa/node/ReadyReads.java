@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * Used only by the Raft thread.
  */
 final class ReadyReads {
-    private record Queued(WaitingReads.Read read, Consistency consistency) {}
+    private record Queued(WaitingReads.Read read, Consistency consistency, long readIndex) {}
 
     private static final class Lane {
         final ArrayDeque<Queued> queue = new ArrayDeque<>();
@@ -24,6 +24,7 @@ final class ReadyReads {
     private final KvStateMachine stateMachine;
     private final Observer observer;
     private final TurnBudget budget;
+    private final RecentRevisions revisions = new RecentRevisions();
 
     // Separate queues, so that a single-key read does not wait behind many range scans.
     private final Lane points = new Lane();
@@ -79,11 +80,20 @@ final class ReadyReads {
         withinResultBudget = budget.allowsReads();
     }
 
-    /** Serves the read now if the work and memory limits allow, and otherwise in a later loop iteration. */
-    void add(WaitingReads.Read read, Consistency consistency, long nowNanos) {
+    /** Notes the current revision before the next entry changes it. */
+    void beforeEntry() {
+        revisions.record(stateMachine.lastApplied(), stateMachine.revision());
+    }
+
+    /**
+     * Serves the read now if the work and memory limits allow, and otherwise in a later loop iteration.
+     *
+     * @param readIndex 0 for a stale read
+     */
+    void add(WaitingReads.Read read, Consistency consistency, long readIndex, long nowNanos) {
         Lane lane = read.query().readsHistory() ? history : read.query().isScan() ? scans : points;
-        if (!lane.queue.isEmpty() || !canServe(lane) || !execute(lane, read, consistency, nowNanos)) {
-            lane.queue.add(new Queued(read, consistency));
+        if (!lane.queue.isEmpty() || !canServe(lane) || !execute(lane, read, consistency, readIndex, nowNanos)) {
+            lane.queue.add(new Queued(read, consistency, readIndex));
         }
     }
 
@@ -96,7 +106,7 @@ final class ReadyReads {
     private void serveQueued(Lane lane, long nowNanos) {
         while (!lane.queue.isEmpty() && canServe(lane)) {
             Queued next = lane.queue.remove();
-            if (!execute(lane, next.read(), next.consistency(), nowNanos)) {
+            if (!execute(lane, next.read(), next.consistency(), next.readIndex(), nowNanos)) {
                 lane.queue.addFirst(next);
                 scanning |= lane == scans;
                 return;
@@ -119,7 +129,7 @@ final class ReadyReads {
      * Runs a read up to the work limit. Returns true if it completed, or false if it must continue in the next loop
      * iteration.
      */
-    private boolean execute(Lane lane, WaitingReads.Read read, Consistency consistency, long nowNanos) {
+    private boolean execute(Lane lane, WaitingReads.Read read, Consistency consistency, long readIndex, long nowNanos) {
         if (read.reply() instanceof OptionalRead optional && !optional.isNeeded()) {
             optional.accept(new ReadResult.Refused(Refusal.BUSY, raft.leader(), raft.currentTerm()));
             return true;
@@ -131,7 +141,9 @@ final class ReadyReads {
             return false;
         }
         observer.readServed(consistency, nowNanos - read.startedAtNanos());
-        read.reply().accept(new ReadResult.Served(result, consistency, raft.leader(), raft.currentTerm()));
+        long arrivalRevision = revisions.at(readIndex, result.revision());
+        read.reply()
+                .accept(new ReadResult.Served(result, consistency, raft.leader(), raft.currentTerm(), arrivalRevision));
         return true;
     }
 

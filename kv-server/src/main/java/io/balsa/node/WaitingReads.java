@@ -70,7 +70,7 @@ final class WaitingReads {
     void add(Query query, Consistency consistency, long nowNanos, long deadlineTick, Consumer<ReadResult> reply) {
         Read read = new Read(query, nowNanos, deadlineTick, reply);
         switch (consistency) {
-            case STALE -> ready.add(read, consistency, nowNanos);
+            case STALE -> ready.add(read, consistency, 0, nowNanos);
             case LEASE -> incomingByLease.add(read);
             case LINEARIZABLE -> incoming.add(read);
         }
@@ -133,7 +133,7 @@ final class WaitingReads {
             if (batch.confirmed() && batch.readIndex <= lastApplied) {
                 iterator.remove();
                 for (Read read : batch.reads) {
-                    ready.add(read, batch.consistency, nowNanos);
+                    ready.add(read, batch.consistency, batch.readIndex, nowNanos);
                 }
             }
         }

@@ -28,6 +28,8 @@ final class AccessBugs {
                 simulated("a replaced password stays valid", "72", "OutcomesFollowTheLog", "PermissionsAreEnforced")
                         .from(12_101)
                         .by(TABLE, "dropToken(old.token());", "old.token();"),
+                tested("etcd's API creates the operator user", "73", MODEL)
+                        .by(TABLE, "enable(command.sessionEpoch())", "enableWithOperator()"),
                 tested("a grant on one key is stored as a prefix", "73", MODEL)
                         .by(
                                 TABLE,
@@ -38,7 +40,7 @@ final class AccessBugs {
                                 "72",
                                 "kv.machine.AccessTest.tokensPerUserAreLimitedAndDeletedWithTheUser",
                                 MODEL)
-                        .by(TABLE, "        dropTokensOf(command.name());\n", ""),
+                        .by(TABLE, "        dropTokensOf(name);\n", ""),
                 tested(
                                 "a grant reaches beyond its prefix",
                                 "73",

@@ -69,13 +69,16 @@ public final class RandomCallers {
     }
 
     private AccessEdit edit() {
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(16)) {
             case 0 -> new AccessEdit.AddUser(name(), password());
             case 1, 2 -> new AccessEdit.SetPassword(name(), password());
             case 3, 4, 5 -> new AccessEdit.SetUserRole(name(), role(), random.nextInt(3) > 0);
             case 6 -> new AccessEdit.AddRole(role());
             case 7 -> new AccessEdit.RemoveRole(role());
             case 8 -> new AccessEdit.EnableForRoot();
+            case 9, 10 -> new AccessEdit.EnableWithoutOperator(1 + random.nextInt(Access.SESSION_EPOCH_MAX));
+            case 11 -> new AccessEdit.RemoveOperator();
+            case 12 -> new AccessEdit.SetGrantKeepingLock(role(), grant());
             default -> new AccessEdit.SetGrant(role(), grant(), random.nextInt(3) > 0);
         };
     }

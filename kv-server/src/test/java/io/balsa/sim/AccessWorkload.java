@@ -35,6 +35,13 @@ final class AccessWorkload {
     /** The step that creates the user's role. One step per key follows it. */
     private static final int FIRST_EDIT_STEP = 7;
 
+    /** Replaces step 0 in some runs, as the negative steps. */
+    private static final List<AccessCommand> ROOT_SETUP = List.of(
+            new AccessCommand.PutUser(Role.OPERATOR, List.of(Role.OPERATOR)),
+            new AccessCommand.PutUser(AccessEdit.ROOT, List.of(Role.OPERATOR)),
+            new AccessEdit.EnableWithoutOperator(1),
+            new AccessEdit.RemoveOperator());
+
     private final Simulation simulation;
     private final SplittableRandom random;
     private final SimulatedCaller operator;
@@ -71,6 +78,7 @@ final class AccessWorkload {
     }
 
     void start() {
+        step = hasNoOperatorUser() ? -ROOT_SETUP.size() : 0;
         later(this::operate);
         later(this::attemptAccess);
     }
@@ -92,6 +100,10 @@ final class AccessWorkload {
 
     private void operate() {
         if (simulation.healed()) {
+            return;
+        }
+        if (step < 0) {
+            changeAccess(ROOT_SETUP.get(ROOT_SETUP.size() + step), step == -1 ? 1 : step + 1);
             return;
         }
         if (step >= 2 && usesEdits()) {
@@ -123,6 +135,10 @@ final class AccessWorkload {
                         deletesUser ? 6 : 4);
             }
         }
+    }
+
+    private boolean hasNoOperatorUser() {
+        return simulation.allows(Feature.NO_OPERATOR_USER) && simulation.seed % 5 < 2;
     }
 
     private boolean usesEdits() {
@@ -159,7 +175,10 @@ final class AccessWorkload {
                 int key = step - FIRST_EDIT_STEP - 1;
                 Role.Grant grant = new Role.Grant(
                         KeyRange.of(Key.of(PREFIX + key)), Role.Permission.READ.bit | Role.Permission.WRITE.bit);
-                changeAccess(new AccessEdit.SetGrant(role, grant, true), key + 1 < KEYS ? step + 1 : 4);
+                AccessEdit edit = hasNoOperatorUser()
+                        ? new AccessEdit.SetGrantKeepingLock(role, grant)
+                        : new AccessEdit.SetGrant(role, grant, true);
+                changeAccess(edit, key + 1 < KEYS ? step + 1 : 4);
             }
         }
     }
@@ -175,6 +194,9 @@ final class AccessWorkload {
                             "PermissionsAreEnforced",
                             "an access change failed: %s",
                             outcome);
+                    if (command instanceof AccessEdit.RemoveOperator) {
+                        simulation.count("operator user removed");
+                    }
                     expectsAccess = next == 5 ? Boolean.TRUE : (next == 4 || next == 6) ? Boolean.FALSE : null;
                     step = next;
                     later(next == 6 ? this::startNextUser : this::operate);

@@ -25,6 +25,9 @@ enum Feature {
     /** Passwords, and etcd's edits of users and roles. */
     PASSWORDS,
 
+    /** Authentication without the operator user, and grants that keep the lock permission. */
+    NO_OPERATOR_USER,
+
     /** Keys above 480 bytes. */
     LONG_KEYS,
 

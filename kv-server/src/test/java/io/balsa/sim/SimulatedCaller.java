@@ -1,5 +1,7 @@
 package io.balsa.sim;
 
+import static io.balsa.sim.SimulationFailure.require;
+
 import io.balsa.kv.Command;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -62,6 +64,7 @@ final class SimulatedCaller {
     /** Sends a linearizable read without retrying. */
     void read(Query query, Consumer<QueryResult> onResult, Runnable onFailure) {
         int timeoutTicks = (int) Math.max(1, simulation.clientTimeoutMicros() / 10_000);
+        long committedBefore = simulation.committed.revision();
         send(
                 query,
                 0,
@@ -70,6 +73,7 @@ final class SimulatedCaller {
                     boolean isValid = result instanceof ReadResult.Served && !server.diverged();
                     reply.accept(() -> {
                         if (isValid) {
+                            checkArrivalRevision((ReadResult.Served) result, committedBefore);
                             onResult.accept(((ReadResult.Served) result).result());
                         } else {
                             leader = result instanceof ReadResult.Refused refused ? refused.leader() : null;
@@ -77,6 +81,20 @@ final class SimulatedCaller {
                         }
                     });
                 }));
+    }
+
+    private void checkArrivalRevision(ReadResult.Served served, long committedBefore) {
+        long revision = served.result().revision();
+        // A stale result is left to the linearizability checker.
+        require(
+                Math.min(committedBefore, revision) <= served.arrivalRevision() && served.arrivalRevision() <= revision,
+                "ReadsFollowTheLog",
+                "a read after revision %s got %s",
+                committedBefore,
+                served);
+        if (served.arrivalRevision() < revision) {
+            simulation.count("read overtaken by a write");
+        }
     }
 
     /** Waits up to {@code millis} for a lock, and reports the state of the lease's queue entry. */

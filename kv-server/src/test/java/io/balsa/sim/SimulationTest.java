@@ -38,6 +38,8 @@ class SimulationTest {
                         "etcd Revoke Ended",
                         "user with a password allowed",
                         "user with a password denied",
+                        "operator user removed",
+                        "read overtaken by a write",
                         "lost log repaired",
                         "long key");
     }

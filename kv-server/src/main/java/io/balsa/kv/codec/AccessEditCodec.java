@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *   kind:1 = 40  RemoveRole     name
  *   kind:1 = 41  SetGrant       name | grant | granted:1
  *   kind:1 = 42  EnableForRoot
+ *   kind:1 = 45  SetGrantKeepingLock    name | grant
+ *   kind:1 = 46  EnableWithoutOperator  sessionEpoch:4
+ *   kind:1 = 47  RemoveOperator
  *
  *   password     present:1 [ | credential | salt ]
  * </pre>
@@ -32,6 +35,9 @@ final class AccessEditCodec {
     private static final byte REMOVE_ROLE = 40;
     private static final byte SET_GRANT = 41;
     private static final byte ENABLE_FOR_ROOT = 42;
+    private static final byte SET_GRANT_KEEPING_LOCK = 45;
+    private static final byte ENABLE_WITHOUT_OPERATOR = 46;
+    private static final byte REMOVE_OPERATOR = 47;
 
     /** The size of the largest body, which is a {@code SetGrant}. */
     private static final int BODY_BYTES_MAX = 2 + Role.NAME_BYTES_MAX + 3 + Key.SHORT_BYTES_MAX + 1;
@@ -39,7 +45,8 @@ final class AccessEditCodec {
     private AccessEditCodec() {}
 
     static boolean reads(byte kind) {
-        return kind >= ADD_USER && kind <= ENABLE_FOR_ROOT;
+        return (kind >= ADD_USER && kind <= ENABLE_FOR_ROOT)
+                || (kind >= SET_GRANT_KEEPING_LOCK && kind <= REMOVE_OPERATOR);
     }
 
     /** Returns {@code head} and the body, positioned at the end. */
@@ -91,6 +98,23 @@ final class AccessEditCodec {
         }
 
         @Override
+        public ByteBuffer onSetGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
+            AccessCodec.writeName(set.role(), out.put(SET_GRANT_KEEPING_LOCK));
+            AccessCodec.writeGrant(set.grant(), out);
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onEnableWithoutOperator(AccessEdit.EnableWithoutOperator enable) {
+            return out.put(ENABLE_WITHOUT_OPERATOR).putInt(enable.sessionEpoch());
+        }
+
+        @Override
+        public ByteBuffer onRemoveOperator(AccessEdit.RemoveOperator remove) {
+            return out.put(REMOVE_OPERATOR);
+        }
+
+        @Override
         public ByteBuffer onEnableForRoot(AccessEdit.EnableForRoot enable) {
             return out.put(ENABLE_FOR_ROOT);
         }
@@ -98,10 +122,15 @@ final class AccessEditCodec {
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */
     static AccessEdit read(byte kind, ByteBuffer in) throws MalformedCommandException {
-        if (kind == ENABLE_FOR_ROOT) {
-            return new AccessEdit.EnableForRoot();
-        }
-        String name = AccessCodec.readName(in);
+        return switch (kind) {
+            case ENABLE_FOR_ROOT -> new AccessEdit.EnableForRoot();
+            case ENABLE_WITHOUT_OPERATOR -> new AccessEdit.EnableWithoutOperator(in.getInt());
+            case REMOVE_OPERATOR -> new AccessEdit.RemoveOperator();
+            default -> readNamed(kind, AccessCodec.readName(in), in);
+        };
+    }
+
+    private static AccessEdit readNamed(byte kind, String name, ByteBuffer in) throws MalformedCommandException {
         return switch (kind) {
             case ADD_USER -> new AccessEdit.AddUser(name, readPassword(in));
             case SET_PASSWORD -> new AccessEdit.SetPassword(name, readPassword(in));
@@ -111,6 +140,7 @@ final class AccessEditCodec {
             case REMOVE_ROLE -> new AccessEdit.RemoveRole(name);
             case SET_GRANT ->
                 new AccessEdit.SetGrant(name, AccessCodec.readGrant(in), CommandCodec.readFlag(in, "granted"));
+            case SET_GRANT_KEEPING_LOCK -> new AccessEdit.SetGrantKeepingLock(name, AccessCodec.readGrant(in));
             default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }

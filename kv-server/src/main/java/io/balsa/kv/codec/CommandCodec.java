@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *                  6: kinds 26 to 33, and a Txn that uses RangeCodec
  *                  7: kinds 34 to 43, a DeleteRange with a keysMax above 10,000, a grant on one key, a user or role
  *                     name with a colon or space, and any key above 480 bytes or range bound above 481 bytes
+ *                  8: kinds 44 to 47
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 34 and 35       history (HistoryCodec)
  *                  kind:1 = 36 to 42        edits of users and roles (AccessEditCodec)
  *                  kind:1 = 43 and 44       history (HistoryCodec)
+ *                  kind:1 = 45 to 47        edits of users and roles (AccessEditCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0

@@ -63,7 +63,9 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             }
             return true;
         });
-        current = Access.of(records.get(Tables.ACCESS_ON) != null, roles, users, tokens);
+        byte[] on = records.get(Tables.ACCESS_ON);
+        current = Access.of(on != null, roles, users, tokens)
+                .withSessionEpoch(on == null || on.length == 0 ? 0 : (int) Tables.number(on, 0));
         publish();
     }
 
@@ -121,7 +123,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             if (isRevoked(command.token())) {
                 return publishOutcome(Result.REVOKED);
             }
-            enable();
+            enableWithOperator();
             writeToken(command.token(), new Access.Token(Role.OPERATOR, command.details()));
         } else {
             records.remove(Tables.ACCESS_ON);
@@ -133,14 +135,22 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return publishOutcome(Result.REPLACED);
     }
 
-    private void enable() {
+    private void enableWithOperator() {
+        writeOperator();
+        enable(0);
+    }
+
+    private void writeOperator() {
         writeUser(Role.OPERATOR, List.of(Role.OPERATOR));
+    }
+
+    private void enable(int sessionEpoch) {
         dropTokensOf(Role.OPERATOR);
         if (rules.corrected()) {
             records.remove(Tables.ACCESS_TURNED_OFF);
         }
-        records.put(Tables.ACCESS_ON, new byte[0]);
-        current = current.withAuthEnabled(true, false);
+        records.put(Tables.ACCESS_ON, sessionEpoch == 0 ? new byte[0] : Tables.numbers(sessionEpoch));
+        current = current.withAuthEnabled(true, false).withSessionEpoch(sessionEpoch);
     }
 
     @Override
@@ -214,16 +224,18 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
     @Override
     public Outcome onDeleteUser(AccessCommand.DeleteUser command) {
-        if (command.name().equals(Role.OPERATOR)) {
-            return publishOutcome(Result.OPERATOR_STAYS);
+        return publishOutcome(
+                command.name().equals(Role.OPERATOR) ? Result.OPERATOR_STAYS : deleteUser(command.name()));
+    }
+
+    private Result deleteUser(String name) {
+        if (!current.users().containsKey(name)) {
+            return Result.NOTHING;
         }
-        if (!current.users().containsKey(command.name())) {
-            return publishOutcome(Result.NOTHING);
-        }
-        dropTokensOf(command.name());
-        records.remove(Tables.accessRecord(Tables.USER, bytes(command.name())));
-        current = current.withUser(command.name(), null);
-        return publishOutcome(Result.DELETED);
+        dropTokensOf(name);
+        records.remove(Tables.accessRecord(Tables.USER, bytes(name)));
+        current = current.withUser(name, null);
+        return Result.DELETED;
     }
 
     private List<Credential> tokensOf(String user) {
@@ -244,7 +256,9 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
     @Override
     public Outcome onPutToken(AccessCommand.PutToken command) {
-        if (!current.users().containsKey(command.user())) {
+        boolean isMissing = !current.users().containsKey(command.user());
+        // The operator's first token creates that user. Before command version 8, it exists while authentication is on.
+        if (isMissing && !(current.isAuthEnabled() && command.user().equals(Role.OPERATOR))) {
             return publishOutcome(Result.NO_SUCH_USER);
         }
         if (current.tokens().containsKey(command.token())) {
@@ -255,6 +269,9 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         }
         if (tokensOf(command.user()).size() >= AccessCommand.TOKENS_PER_USER_MAX) {
             return publishOutcome(Result.FULL);
+        }
+        if (isMissing) {
+            writeOperator();
         }
         writeToken(command.token(), new Access.Token(command.user(), command.details()));
         return publishOutcome(Result.CREATED);
@@ -327,7 +344,25 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
         @Override
         public Result onEnableForRoot(AccessEdit.EnableForRoot enable) {
-            return enableForRoot();
+            return enableForRoot(AccessTable.this::enableWithOperator);
+        }
+
+        @Override
+        public Result onEnableWithoutOperator(AccessEdit.EnableWithoutOperator command) {
+            return enableForRoot(() -> enable(command.sessionEpoch()));
+        }
+
+        @Override
+        public Result onRemoveOperator(AccessEdit.RemoveOperator remove) {
+            return isOperatorNeeded() ? Result.OPERATOR_STAYS : deleteUser(Role.OPERATOR);
+        }
+
+        @Override
+        public Result onSetGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
+            Role role = current.role(set.role());
+            int lock = role == null ? 0 : role.permissionsOn(set.grant().keys()) & Role.Permission.LOCK.bit;
+            Role.Grant grant = new Role.Grant(set.grant().keys(), set.grant().permissions() | lock);
+            return setGrant(new AccessEdit.SetGrant(set.role(), grant, true));
         }
     }
 
@@ -434,7 +469,14 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return grants.size() > Role.GRANTS_MAX ? Result.FULL : putRole(new Role(role.name(), grants, role.cluster()));
     }
 
-    private Result enableForRoot() {
+    private boolean isOperatorNeeded() {
+        boolean hasToken = current.tokens().values().stream()
+                .anyMatch(token -> token.user().equals(Role.OPERATOR) && token.salt() == null);
+        return current.isAuthEnabled()
+                && (hasToken || !current.isUserPermitted(AccessEdit.ROOT, Role.ClusterPermission.OPERATE));
+    }
+
+    private Result enableForRoot(Runnable enable) {
         if (current.isAuthEnabled()) {
             return Result.NOTHING;
         }
@@ -444,7 +486,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         if (!current.isUserPermitted(AccessEdit.ROOT, Role.ClusterPermission.OPERATE)) {
             return Result.NO_SUCH_ROLE;
         }
-        enable();
+        enable.run();
         return Result.REPLACED;
     }
 }

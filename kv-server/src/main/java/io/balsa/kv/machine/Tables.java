@@ -63,7 +63,10 @@ public final class Tables {
     static final byte[] MEMBERSHIP = {4, 3};
     static final byte[] STATE_HASH = {4, 4};
     static final byte[] LEASE_TIME = {4, 5};
+
+    /** Present while authentication is on. It holds the session epoch, or nothing if that is 0. */
     static final byte[] ACCESS_ON = {4, 6};
+
     static final byte[] CORRECTED_RULES = {4, 7};
     static final byte[] ACCESS_TURNED_OFF = {4, 8};
     static final byte[] HISTORY_SETTINGS = {4, 9};

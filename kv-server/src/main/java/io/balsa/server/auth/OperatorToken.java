@@ -146,7 +146,7 @@ public final class OperatorToken {
         if (!hasFileToken() || access.userOf(fromFile) != null) {
             return false;
         }
-        if (!access.users().containsKey(Role.OPERATOR)) {
+        if (!access.isAuthEnabled() && !access.users().containsKey(Role.OPERATOR)) {
             return false;
         }
         boolean full = access.tokens().values().stream()

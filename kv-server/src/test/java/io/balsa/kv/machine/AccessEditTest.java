@@ -116,6 +116,26 @@ final class AccessEditTest {
     }
 
     @Test
+    void withoutTheOperatorUserOnlyTheServerHasItsPermissions() {
+        setup().subList(0, 2).forEach(this::change);
+        change(new AccessEdit.EnableWithoutOperator(7));
+        Command put = new Command.Put(LONGEST, ByteBuffer.allocate(0), Precondition.NONE, false);
+        assertThat(apply(new Command.Authenticated(Credential.ofCertificate("operator"), put)))
+                .isInstanceOf(Outcome.Denied.class);
+        assertThat(apply(new Command.Authenticated(Credential.SERVER, put))).isInstanceOf(Outcome.Written.class);
+        assertThat(new KvStateMachine(state).access().sessionEpoch()).isEqualTo(7);
+    }
+
+    @Test
+    void operatorCanBeRemovedOnlyWhileItHasNoToken() {
+        setup().subList(0, 3).forEach(this::change);
+        assertThat(change(new AccessEdit.RemoveOperator())).isEqualTo(Result.DELETED);
+        assertThat(change(new AccessCommand.PutToken(PASSWORD.token(), "operator")))
+                .isEqualTo(Result.CREATED);
+        assertThat(change(new AccessEdit.RemoveOperator())).isEqualTo(Result.OPERATOR_STAYS);
+    }
+
+    @Test
     void limitsOnRolesAndGrantsApply() {
         setup().forEach(this::change);
         for (int i = 1; i <= Role.GRANTS_MAX; i++) {

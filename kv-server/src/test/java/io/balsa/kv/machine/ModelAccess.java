@@ -41,6 +41,7 @@ final class ModelAccess {
     private final Map<Long, String> owners = new HashMap<>();
     private final Set<Credential> revoked = new HashSet<>();
     private boolean enabled;
+    private int sessionEpoch;
     private boolean version5;
     private boolean turnedOff;
 
@@ -88,8 +89,12 @@ final class ModelAccess {
         return all;
     }
 
+    private boolean hasOperatorRole(String user) {
+        return user.equals("operator") || users.getOrDefault(user, List.of()).contains("operator");
+    }
+
     private boolean isOperator(String user) {
-        return users.getOrDefault(user, List.of()).contains("operator")
+        return hasOperatorRole(user)
                 || rolesOf(user).stream().anyMatch(role -> role.cluster() == Role.ClusterPermission.OPERATE);
     }
 
@@ -109,7 +114,7 @@ final class ModelAccess {
         if (version5 && !isOperator(user) && !mayUseLeases(user, command, leases, existing)) {
             return false;
         }
-        boolean all = users.getOrDefault(user, List.of()).contains("operator");
+        boolean all = hasOperatorRole(user);
         return (all || requirements.stream().allMatch(requirement -> satisfies(user, requirement)))
                 && leases.stream()
                         .allMatch(lease -> !existing.has(lease)
@@ -245,6 +250,7 @@ final class ModelAccess {
     /** Asserts that the state machine has the same users, roles, tokens and passwords. */
     void assertMatches(Access actual) {
         assertThat(actual.isAuthEnabled()).isEqualTo(enabled);
+        assertThat(actual.sessionEpoch()).isEqualTo(sessionEpoch);
         assertThat(actual.users()).isEqualTo(users);
         assertThat(actual.roles()).isEqualTo(roles);
         assertThat(actual.tokens().keySet()).isEqualTo(tokens.keySet());
@@ -269,6 +275,7 @@ final class ModelAccess {
                 return Result.REVOKED;
             }
             enabled = turn.on();
+            sessionEpoch = 0;
             turnedOff = !enabled;
             if (enabled) {
                 users.put("operator", List.of("operator"));
@@ -332,17 +339,50 @@ final class ModelAccess {
         if (edit instanceof AccessEdit.SetUserRole set) {
             return setUserRole(set);
         }
-        if (edit instanceof AccessEdit.EnableForRoot) {
-            if (enabled || !isOperator("root")) {
-                return enabled ? Result.NOTHING : users.containsKey("root") ? Result.NO_SUCH_ROLE : Result.NO_SUCH_USER;
-            }
-            enabled = true;
-            turnedOff = false;
-            users.put("operator", List.of("operator"));
-            tokens.values().removeIf("operator"::equals);
-            return Result.REPLACED;
+        if (edit instanceof AccessEdit.EnableForRoot || edit instanceof AccessEdit.EnableWithoutOperator) {
+            return enableForRoot(edit);
         }
-        return editRole(edit);
+        if (edit instanceof AccessEdit.SetGrantKeepingLock set) {
+            return setGrantKeepingLock(set);
+        }
+        return edit instanceof AccessEdit.RemoveOperator ? removeOperator() : editRole(edit);
+    }
+
+    private Result enableForRoot(AccessEdit edit) {
+        if (enabled || !isOperator("root")) {
+            return enabled ? Result.NOTHING : users.containsKey("root") ? Result.NO_SUCH_ROLE : Result.NO_SUCH_USER;
+        }
+        enabled = true;
+        turnedOff = false;
+        if (edit instanceof AccessEdit.EnableWithoutOperator enable) {
+            sessionEpoch = enable.sessionEpoch();
+        } else {
+            users.put("operator", List.of("operator"));
+        }
+        tokens.values().removeIf("operator"::equals);
+        return Result.REPLACED;
+    }
+
+    private Result removeOperator() {
+        Map<Credential, String> withoutPasswords = new HashMap<>(tokens);
+        withoutPasswords.keySet().removeAll(salts.keySet());
+        if (enabled && (withoutPasswords.containsValue("operator") || !isOperator("root"))) {
+            return Result.OPERATOR_STAYS;
+        }
+        tokens.values().removeIf("operator"::equals);
+        return deleted(users.remove("operator") != null);
+    }
+
+    private Result setGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
+        int permissions = set.grant().permissions();
+        Role role = roles.get(set.role());
+        for (Role.Grant old : role == null ? List.<Role.Grant>of() : role.grants()) {
+            if (old.keys().equals(set.grant().keys())) {
+                permissions |= old.permissions() & Role.Permission.LOCK.bit;
+            }
+        }
+        return editRole(
+                new AccessEdit.SetGrant(set.role(), new Role.Grant(set.grant().keys(), permissions), true));
     }
 
     private Result setUserRole(AccessEdit.SetUserRole set) {
@@ -406,7 +446,7 @@ final class ModelAccess {
 
     private Result applyToTokens(AccessCommand command) {
         if (command instanceof AccessCommand.PutToken put) {
-            if (!users.containsKey(put.user())) {
+            if (!users.containsKey(put.user()) && !(enabled && put.user().equals("operator"))) {
                 return Result.NO_SUCH_USER;
             }
             if (tokens.containsKey(put.token())) {
@@ -419,6 +459,7 @@ final class ModelAccess {
             if (count >= AccessCommand.TOKENS_PER_USER_MAX) {
                 return Result.FULL;
             }
+            users.putIfAbsent(put.user(), List.of("operator"));
             tokens.put(put.token(), put.user());
             salts.remove(put.token());
             return Result.CREATED;

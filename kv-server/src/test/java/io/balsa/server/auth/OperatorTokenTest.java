@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.admission.node.Tokens;
 import io.balsa.kv.AccessCommand;
+import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
@@ -93,6 +94,21 @@ class OperatorTokenTest {
                 result -> {});
         token(null, true).poll();
         assertThat(node.access().isAuthEnabled()).isFalse();
+    }
+
+    @Test
+    void tokenFileCreatesTheOperatorAfterEtcdsApiEnabledAuthentication() throws Exception {
+        node.becomeLeader();
+        for (Command command : List.of(
+                new AccessEdit.AddUser("root", null),
+                new AccessEdit.SetUserRole("root", "root", true),
+                new AccessEdit.EnableWithoutOperator(1))) {
+            node.write(CommandCodec.encode(command), 1_000, result -> {});
+        }
+        token(null, true).poll();
+        assertThat(node.access().users()).containsOnlyKeys("root");
+        token(file(GIVEN, StandardCharsets.UTF_8), false).poll();
+        assertThat(node.access().userOf(Tokens.credential(GIVEN))).isEqualTo("operator");
     }
 
     @ParameterizedTest
