@@ -116,7 +116,8 @@ public final class ResponseMemory {
             return true;
         }
         used.addAndGet(-bytes);
-        refusals.warn("refused a response because the memory for responses is exhausted", RefusalLog.RAISE_HEAP);
+        refusals.warn(
+                "delayed or refused a response because the memory for responses is exhausted", RefusalLog.RAISE_HEAP);
         return false;
     }
 }

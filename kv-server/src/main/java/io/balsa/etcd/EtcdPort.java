@@ -22,6 +22,7 @@ import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.server.EtcdServer;
 import io.balsa.etcd.server.ServerEnvironment;
 import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.LargeReads;
 import io.balsa.etcd.support.NodeState;
 import io.balsa.etcd.support.Sessions;
 import io.balsa.etcd.support.StoreSetup;
@@ -75,8 +76,9 @@ public final class EtcdPort {
     private void register(Handlers handlers) {
         EtcdNode gateway = new EtcdNode(backend.node(), backend.clusterId(), setup);
         WatchLoop watches = backend.watches().on(handlers.loop(), backend.node());
+        LargeReads largeReads = new LargeReads(budgets, System::nanoTime, Integer.MAX_VALUE);
         List<Service> services = List.of(
-                new KvService(gateway, budgets),
+                new KvService(gateway, budgets, largeReads),
                 new LeaseService(gateway, budgets.memory()),
                 new WatchService(gateway, watches, budgets),
                 new LockService(gateway, watches),
@@ -85,9 +87,9 @@ public final class EtcdPort {
                 new ProbeService(gateway, backend.store(), backend.lastTurnAgeMillis()),
                 new SnapshotService(
                         gateway, backend.backups(), backend.clusterId(), budgets.memory(), metrics.snapshots()),
-                new HashService(gateway, budgets.memory()),
+                new HashService(gateway, largeReads),
                 new MetricsService(gateway, metrics, counts),
-                new AuthService(gateway, passwords, sessions),
+                new AuthService(gateway, passwords, sessions, budgets),
                 new UserService(gateway, passwords),
                 new RoleService(gateway));
         services.forEach(service -> service.register(handlers));

@@ -101,7 +101,11 @@ public final class ClusterAuthorizer implements Routes.Guard {
                 new Query.Authenticated(responses.callers.credential(exchange), query),
                 Consistency.LINEARIZABLE,
                 CommonParameters.timeoutMillis(exchange.parameters()),
-                exchange.then(then));
+                exchange.then(result -> {
+                    // A lagging server may only now know the caller.
+                    responses.recordUser(exchange);
+                    then.accept(result);
+                }));
     }
 
     private void onResult(Exchange exchange, ReadResult result, Runnable next) {

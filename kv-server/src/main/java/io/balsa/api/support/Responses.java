@@ -103,9 +103,12 @@ public final class Responses {
                         });
     }
 
-    /** Records the authenticated user for the audit log. */
-    void recordUser(Exchange exchange) {
-        exchange.setUser(user(exchange));
+    /** Records the authenticated user for the audit log. The name stays if the credential is revoked later. */
+    public void recordUser(Exchange exchange) {
+        String user = user(exchange);
+        if (user != null) {
+            exchange.setUser(user);
+        }
     }
 
     /** Returns the authenticated user, or null if there is none. */

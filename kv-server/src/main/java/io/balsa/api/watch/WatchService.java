@@ -75,6 +75,7 @@ public final class WatchService implements Service {
     }
 
     private void watch(Exchange exchange, WatchLoop loop) {
+        responses.recordUser(exchange);
         Selection selection = selection(exchange.parameters(), responses.callers.credential(exchange));
         authorizer.authorizeWatch(exchange, selection::isAllowed, () -> {
             if (exchange.parameters().flag(PREVIOUS)) {

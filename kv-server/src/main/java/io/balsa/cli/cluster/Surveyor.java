@@ -125,6 +125,16 @@ public final class Surveyor implements AutoCloseable {
         return query.get(server.url(), "/v1/history?consistency=stale", "enabled");
     }
 
+    /** Queries {@code /v1/users} with a stale read. */
+    public Response users(Server server) {
+        return query.get(server.url(), "/v1/users?consistency=stale", "items");
+    }
+
+    /** Queries a user's tokens with a stale read. */
+    public Response tokens(Server server, String user) {
+        return query.get(server.url(), "/v1/users/" + user.replace(" ", "%20") + "/tokens?consistency=stale", "items");
+    }
+
     private long deadline() {
         return System.nanoTime() + options.timeout().toNanos();
     }

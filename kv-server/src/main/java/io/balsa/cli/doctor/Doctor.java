@@ -153,10 +153,10 @@ public abstract class Doctor implements Callable<Integer> {
             Survey survey =
                     surveyor.surveyUntil(round -> !round.health().members().containsValue(MemberState.UNKNOWN));
             new ClusterCheck(survey, surveyor::access, diagnosis).run();
-            survey.responding().stream()
-                    .findFirst()
-                    .ifPresent(
-                            server -> HistoryCheck.run(surveyor.history(server).body(), diagnosis));
+            survey.responding().stream().findFirst().ifPresent(server -> {
+                HistoryCheck.run(surveyor.history(server).body(), diagnosis);
+                OperatorCheck.run(surveyor.users(server), user -> surveyor.tokens(server, user), diagnosis);
+            });
         }
     }
 

@@ -35,6 +35,14 @@ final class AccessCalls {
         return text;
     }
 
+    /** Like {@link #name}, but also rejects the name of the built-in user and role, which means nothing special in etcd. */
+    static String unreservedName(String text) {
+        if (text.equals(Role.OPERATOR)) {
+            throw invalid("the name 'operator' is reserved for Balsa's built-in administrator; choose another name");
+        }
+        return name(text);
+    }
+
     static RpcException invalid(String reason) {
         return new RpcException(StatusCode.INVALID_ARGUMENT.error("balsa: " + reason));
     }
@@ -79,6 +87,11 @@ final class AccessCalls {
                     .setHeader(node.header(applied.outcome().revision()))
                     .build());
         });
+    }
+
+    /** Reports success without a write, because the requested state is already in effect. */
+    void replyUnchanged(Call<AuthChangeResponse> call) {
+        call.reply(AuthChangeResponse.newBuilder().setHeader(header()).build());
     }
 
     private static @Nullable RpcError error(Result result) {

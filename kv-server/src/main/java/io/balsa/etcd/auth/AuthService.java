@@ -1,6 +1,8 @@
 package io.balsa.etcd.auth;
 
+import io.balsa.admission.Budgets;
 import io.balsa.admission.node.Tokens;
+import io.balsa.etcd.proto.AuthChangeResponse;
 import io.balsa.etcd.proto.AuthStatusResponse;
 import io.balsa.etcd.proto.AuthenticateRequest;
 import io.balsa.etcd.proto.AuthenticateResponse;
@@ -20,6 +22,9 @@ import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome.AccessChanged.Result;
 import io.balsa.kv.Password;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates users, and turns authentication on and off. Each of a user's Balsa tokens also serves as a password. */
@@ -28,24 +33,20 @@ public final class AuthService implements Service {
     private final AccessCalls calls;
     private final Passwords passwords;
     private final Sessions sessions;
+    private final Budgets budgets;
 
-    public AuthService(EtcdNode node, Passwords passwords, Sessions sessions) {
+    public AuthService(EtcdNode node, Passwords passwords, Sessions sessions, Budgets budgets) {
         this.node = node;
         this.calls = new AccessCalls(node);
         this.passwords = passwords;
         this.sessions = sessions;
+        this.budgets = budgets;
     }
 
     @Override
     public void register(Handlers handlers) {
         handlers.unary(Methods.AUTHENTICATE, this::authenticate);
-        handlers.unary(
-                Methods.AUTH_ENABLE,
-                (request, call) -> calls.change(
-                        call,
-                        "on",
-                        new AccessEdit.EnableForRoot(),
-                        Map.of(Result.NO_SUCH_USER, Errors.NO_ROOT_USER, Result.NO_SUCH_ROLE, Errors.NO_ROOT_ROLE)));
+        handlers.unary(Methods.AUTH_ENABLE, (request, call) -> enable(call));
         handlers.unary(
                 Methods.AUTH_DISABLE,
                 (request, call) -> calls.change(
@@ -59,6 +60,22 @@ public final class AuthService implements Service {
                                 .setEnabled(node.access().isAuthEnabled())
                                 .setAuthRevision(1)
                                 .build())));
+    }
+
+    private void enable(Call<AuthChangeResponse> call) {
+        call.auditTarget(() -> "on");
+        calls.asOperator(call, () -> {
+            if (node.access().isAuthEnabled()) {
+                // Without a command, this also works while members run an older release.
+                calls.replyUnchanged(call);
+                return;
+            }
+            int epoch = 1 + ThreadLocalRandom.current().nextInt(Access.SESSION_EPOCH_MAX);
+            calls.write(
+                    call,
+                    new AccessEdit.EnableWithoutOperator(epoch),
+                    Map.of(Result.NO_SUCH_USER, Errors.NO_ROOT_USER, Result.NO_SUCH_ROLE, Errors.NO_ROOT_ROLE));
+        });
     }
 
     /** Waits until this server has applied all committed changes to users and tokens. */
@@ -95,11 +112,23 @@ public final class AuthService implements Service {
             } else if (stored == null || text.isEmpty() || text.length() > Passwords.CHARS_MAX) {
                 respond(call, null, refusal);
             } else {
-                var unused = passwords
-                        .attempt(call.address(), user, text, stored)
-                        .thenAccept(call.then(secret -> respond(call, sessions.issue(user, secret), refusal)));
+                checkPassword(call, user, text, stored, refusal);
             }
         });
+    }
+
+    private void checkPassword(
+            Call<AuthenticateResponse> call, String user, String text, Password stored, @Nullable RpcError noQuorum) {
+        CompletableFuture<byte[]> attempt = passwords.attempt(call.address(), user, text, stored);
+        // A waiting call keeps its request in memory.
+        if (!attempt.isDone() && budgets.isRequestMemoryScarce()) {
+            throw new RpcException(Errors.TOO_MANY_REQUESTS);
+        }
+        var unused = attempt.handle((secret, overload) -> Optional.ofNullable(secret))
+                .thenAccept(call.then(result -> {
+                    byte[] secret = result.orElseThrow(() -> new RpcException(Errors.TOO_MANY_REQUESTS));
+                    respond(call, sessions.issue(user, secret), noQuorum);
+                }));
     }
 
     private boolean isValid(String user, String token) {

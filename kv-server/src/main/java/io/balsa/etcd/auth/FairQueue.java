@@ -8,11 +8,18 @@ import java.util.Queue;
 
 /** A bounded queue in which clients take turns, so that one client's backlog delays another by at most one task. Thread-safe. */
 final class FairQueue {
-    static final int TASKS_PER_CLIENT_MAX = 16;
+    static final int TASKS_PER_CLIENT_MAX = 256;
+
+    /** Once the queue has this many tasks, each client may have only {@link #CROWDED_TASKS_PER_CLIENT_MAX}. */
+    static final int CROWDED_TASKS = 1_024;
+
+    static final int CROWDED_TASKS_PER_CLIENT_MAX = 16;
     static final int CLIENTS_MAX = 256;
 
     /** The clients that have tasks, in the order of their turns. */
     private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
+
+    private int size;
 
     /** Adds a task, or returns false if there is no space for it. */
     synchronized boolean offer(String client, Runnable task) {
@@ -20,7 +27,11 @@ final class FairQueue {
             return false;
         }
         Queue<Runnable> tasks = waiting.computeIfAbsent(client, first -> new ArrayDeque<>());
-        return tasks.size() < TASKS_PER_CLIENT_MAX && tasks.add(task);
+        if (tasks.size() >= (size < CROWDED_TASKS ? TASKS_PER_CLIENT_MAX : CROWDED_TASKS_PER_CLIENT_MAX)) {
+            return false;
+        }
+        size++;
+        return tasks.add(task);
     }
 
     /** Removes the next task. The queue must not be empty. */
@@ -28,6 +39,7 @@ final class FairQueue {
         String client = waiting.keySet().iterator().next();
         Queue<Runnable> tasks = Objects.requireNonNull(waiting.remove(client));
         Runnable task = tasks.remove();
+        size--;
         if (!tasks.isEmpty()) {
             waiting.put(client, tasks);
         }

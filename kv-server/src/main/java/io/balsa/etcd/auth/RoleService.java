@@ -22,11 +22,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The methods of the Auth service that manage roles. etcd's read permission is Balsa's read and watch. */
 public final class RoleService implements Service {
     private static final int READ = Role.Permission.READ.bit | Role.Permission.WATCH.bit;
     private static final int WRITE = Role.Permission.WRITE.bit;
+    private static final KeyRange ALL_KEYS = KeyRange.ofPrefix(new byte[0]);
 
     /** As a key, the first one; as the end of a range, no end. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -46,14 +48,14 @@ public final class RoleService implements Service {
                 (request, call) -> calls.change(
                         call,
                         request.getName(),
-                        new AccessEdit.AddRole(AccessCalls.name(request.getName())),
+                        new AccessEdit.AddRole(AccessCalls.unreservedName(request.getName())),
                         Map.of(Result.NOTHING, Errors.ROLE_EXISTS)));
         handlers.unary(
                 Methods.ROLE_DELETE,
                 (request, call) -> calls.change(
                         call,
                         request.getRole(),
-                        new AccessEdit.RemoveRole(AccessCalls.name(request.getRole())),
+                        new AccessEdit.RemoveRole(AccessCalls.unreservedName(request.getRole())),
                         Map.of()));
         handlers.unary(Methods.ROLE_GET, (request, call) -> get(AccessCalls.name(request.getRole()), call));
         handlers.unary(
@@ -70,7 +72,7 @@ public final class RoleService implements Service {
             calls.change(
                     call,
                     request.getRole(),
-                    new AccessEdit.SetGrant(AccessCalls.name(request.getRole()), revoked, false),
+                    new AccessEdit.SetGrant(AccessCalls.unreservedName(request.getRole()), revoked, false),
                     Map.of(Result.NOTHING, Errors.PERMISSION_NOT_GRANTED));
         });
     }
@@ -87,16 +89,25 @@ public final class RoleService implements Service {
             case UNRECOGNIZED -> throw AccessCalls.invalid("unknown permission type");
         };
         Role.Grant grant = new Role.Grant(keys(permission.getKey(), permission.getRangeEnd()), bits);
-        calls.change(
-                call,
-                request.getName(),
-                new AccessEdit.SetGrant(AccessCalls.name(request.getName()), grant, true),
-                Map.of());
+        String name = AccessCalls.unreservedName(request.getName());
+        call.auditTarget(() -> name);
+        calls.asOperator(call, () -> {
+            Role role = node.access().role(name);
+            int old = role == null ? 0 : role.permissionsOn(grant.keys());
+            if ((old & (READ | WRITE)) == bits) {
+                calls.replyUnchanged(call);
+            } else if ((old & Role.Permission.LOCK.bit) != 0) {
+                calls.write(call, new AccessEdit.SetGrantKeepingLock(name, grant), Map.of());
+            } else {
+                // Members of release 0.2.0 know only this command.
+                calls.write(call, new AccessEdit.SetGrant(name, grant, true), Map.of());
+            }
+        });
     }
 
     private static KeyRange keys(ByteString key, ByteString end) {
         if (end.equals(ZERO) && (key.isEmpty() || key.equals(ZERO))) {
-            return KeyRange.ofPrefix(new byte[0]);
+            return ALL_KEYS;
         }
         // The native API shows grants as text.
         if (key.isEmpty() || key.size() > Key.SHORT_BYTES_MAX || !key.isValidUtf8()) {
@@ -125,16 +136,26 @@ public final class RoleService implements Service {
                     }
                     AuthRoleGetResponse.Builder response =
                             AuthRoleGetResponse.newBuilder().setHeader(calls.header());
-                    role.grants().stream()
-                            .filter(grant -> (grant.permissions() & (Role.Permission.READ.bit | WRITE)) != 0)
+                    visibleGrants(role)
                             .sorted(Comparator.comparing(grant -> grant.keys().start(), Arrays::compareUnsigned))
                             .forEach(grant -> response.addPerm(permission(grant)));
                     call.reply(response.build());
                 });
     }
 
+    /** Returns the grants that expose or change values. A role that may take backups can read all keys. */
+    private static Stream<Role.Grant> visibleGrants(Role role) {
+        Stream<Role.Grant> grants = role.grants().stream().filter(grant -> (grant.permissions() & (READ | WRITE)) != 0);
+        if (role.cluster().compareTo(Role.ClusterPermission.BACKUP) < 0) {
+            return grants;
+        }
+        return Stream.concat(
+                Stream.of(new Role.Grant(ALL_KEYS, role.permissionsOn(ALL_KEYS) | READ)),
+                grants.filter(grant -> !grant.keys().equals(ALL_KEYS)));
+    }
+
     private static Permission permission(Role.Grant grant) {
-        boolean reads = (grant.permissions() & Role.Permission.READ.bit) != 0;
+        boolean reads = (grant.permissions() & READ) != 0;
         boolean writes = (grant.permissions() & WRITE) != 0;
         byte[] start = grant.keys().start();
         byte[] end = grant.keys().end();

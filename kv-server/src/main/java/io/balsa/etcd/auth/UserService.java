@@ -9,13 +9,16 @@ import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Outcome.AccessChanged.Result;
 import io.balsa.kv.Password;
+import io.balsa.kv.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The methods of the Auth service that manage users. */
 public final class UserService implements Service {
+    private static final RpcError OPERATOR_IN_USE = StatusCode.FAILED_PRECONDITION.error(
+            "balsa: the built-in user 'operator' can be deleted only if it has no tokens and the user 'root' is an administrator");
+
     private final EtcdNode node;
     private final AccessCalls calls;
     private final Passwords passwords;
@@ -56,7 +62,7 @@ public final class UserService implements Service {
     }
 
     private void add(AuthUserAddRequest request, Call<AuthChangeResponse> call) {
-        String name = AccessCalls.name(request.getName());
+        String name = AccessCalls.unreservedName(request.getName());
         String text = request.getOptions().getNoPassword()
                 ? ""
                 : password(request.getPassword(), request.getHashedPassword());
@@ -67,6 +73,7 @@ public final class UserService implements Service {
             }
             hash(
                     text,
+                    null,
                     call,
                     password -> calls.write(
                             call, new AccessEdit.AddUser(name, password), Map.of(Result.NOTHING, Errors.USER_EXISTS)));
@@ -74,15 +81,19 @@ public final class UserService implements Service {
     }
 
     private void changePassword(AuthUserChangePasswordRequest request, Call<AuthChangeResponse> call) {
-        String name = AccessCalls.name(request.getName());
+        String name = AccessCalls.unreservedName(request.getName());
         String text = password(request.getPassword(), request.getHashedPassword());
         call.auditTarget(() -> name);
-        calls.asOperator(
-                call,
-                () -> hash(
-                        text,
-                        call,
-                        password -> calls.write(call, new AccessEdit.SetPassword(name, password), Map.of())));
+        calls.asOperator(call, () -> {
+            Password current = node.access().passwordOf(name);
+            hash(text, current, call, password -> {
+                if (password != null && password.equals(current)) {
+                    calls.replyUnchanged(call);
+                } else {
+                    calls.write(call, new AccessEdit.SetPassword(name, password), Map.of());
+                }
+            });
+        });
     }
 
     private static String password(String text, String hashed) {
@@ -96,11 +107,13 @@ public final class UserService implements Service {
     }
 
     /** An empty text means no password. */
-    private void hash(String text, Call<?> call, Consumer<@Nullable Password> next) {
+    private void hash(String text, @Nullable Password current, Call<?> call, Consumer<@Nullable Password> next) {
         if (text.isEmpty()) {
             next.accept(null);
         } else {
-            var unused = passwords.create(call.address(), text).thenAccept(call.then(hashed -> next.accept(hashed)));
+            var unused = passwords
+                    .create(call.address(), text, current)
+                    .thenAccept(call.then(hashed -> next.accept(hashed)));
         }
     }
 
@@ -123,12 +136,20 @@ public final class UserService implements Service {
             if (name.equals(AccessEdit.ROOT) && node.access().isAuthEnabled()) {
                 throw new RpcException(Errors.INVALID_AUTH_MANAGEMENT);
             }
-            calls.write(call, new AccessCommand.DeleteUser(name), Map.of(Result.NOTHING, Errors.USER_NOT_FOUND));
+            if (!node.access().users().containsKey(name)) {
+                throw new RpcException(Errors.USER_NOT_FOUND);
+            }
+            calls.write(
+                    call,
+                    name.equals(Role.OPERATOR) ? new AccessEdit.RemoveOperator() : new AccessCommand.DeleteUser(name),
+                    Map.of(Result.NOTHING, Errors.USER_NOT_FOUND, Result.OPERATOR_STAYS, OPERATOR_IN_USE));
         });
     }
 
     private void setRole(String user, String role, boolean granted, Call<AuthChangeResponse> call) {
-        AccessEdit edit = new AccessEdit.SetUserRole(AccessCalls.name(user), AccessCalls.name(role), granted);
+        AccessEdit edit = granted
+                ? new AccessEdit.SetUserRole(AccessCalls.unreservedName(user), AccessCalls.unreservedName(role), true)
+                : new AccessEdit.SetUserRole(AccessCalls.name(user), AccessCalls.name(role), false);
         calls.change(
                 call,
                 user + ", role " + role,

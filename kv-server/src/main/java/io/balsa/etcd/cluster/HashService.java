@@ -1,16 +1,15 @@
 package io.balsa.etcd.cluster;
 
-import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.HashKVResponse;
 import io.balsa.etcd.proto.HashResponse;
 import io.balsa.etcd.rpc.Call;
-import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
+import io.balsa.etcd.support.LargeReads;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Query;
@@ -30,20 +29,14 @@ public final class HashService implements Service {
     private static final int PAGE_KEYS = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    /**
-     * The bytes that each hash request reserves in the response memory budget until it ends. This limits how many
-     * requests can scan the keys at once.
-     */
-    private static final int RESERVED_BYTES = 4 << 20;
-
     private static final KeyRange ALL_KEYS = KeyRange.ofPrefix(new byte[0]);
 
     private final EtcdNode node;
-    private final ResponseMemory memory;
+    private final LargeReads largeReads;
 
-    public HashService(EtcdNode node, ResponseMemory memory) {
+    public HashService(EtcdNode node, LargeReads largeReads) {
         this.node = node;
-        this.memory = memory;
+        this.largeReads = largeReads;
     }
 
     @Override
@@ -66,26 +59,26 @@ public final class HashService implements Service {
                 call,
                 Role.ClusterPermission.BACKUP,
                 () -> node.whenReady(call, () -> {
-                    if (!memory.tryAddUnsent(RESERVED_BYTES, true)) {
-                        throw new RpcException(Errors.TOO_MANY_REQUESTS);
-                    }
-                    call.onClose(() -> memory.addUnsent(-RESERVED_BYTES));
-                    node.read(call, new Query.History(), Consistency.LINEARIZABLE, history -> {
-                        long compacted =
-                                ((QueryResult.History) history).status().compactedRevision();
-                        HashKVResponse.Builder response = HashKVResponse.newBuilder()
-                                .setHeader(node.header(history.revision()))
-                                .setCompactRevision(compacted == 0 ? -1 : compacted);
-                        CRC32C sum = new CRC32C();
-                        scan(
-                                call,
-                                revision > 0 ? revision : history.revision(),
-                                null,
-                                sum,
-                                () -> next.accept(
-                                        response.setHash((int) sum.getValue()).build()));
-                    });
+                    LargeReads.Turn turn = largeReads.turnOf(call);
+                    call.onClose(turn::end);
+                    turn.await(() -> compute(call, revision, next));
                 }));
+    }
+
+    private void compute(Call<?> call, long revision, Consumer<HashKVResponse> next) {
+        node.read(call, new Query.History(), Consistency.LINEARIZABLE, history -> {
+            long compacted = ((QueryResult.History) history).status().compactedRevision();
+            HashKVResponse.Builder response = HashKVResponse.newBuilder()
+                    .setHeader(node.header(history.revision()))
+                    .setCompactRevision(compacted == 0 ? -1 : compacted);
+            CRC32C sum = new CRC32C();
+            scan(
+                    call,
+                    revision > 0 ? revision : history.revision(),
+                    null,
+                    sum,
+                    () -> next.accept(response.setHash((int) sum.getValue()).build()));
+        });
     }
 
     private void scan(Call<?> call, long revision, byte @Nullable [] after, CRC32C sum, Runnable done) {

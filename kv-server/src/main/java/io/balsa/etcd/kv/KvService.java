@@ -22,6 +22,7 @@ import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
 import io.balsa.etcd.support.Keys;
+import io.balsa.etcd.support.LargeReads;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Outcome;
@@ -51,6 +52,10 @@ public final class KvService implements Service {
 
     private final EtcdNode node;
     private final Budgets budgets;
+    private final LargeReads largeReads;
+
+    /** Ranges that must be sorted wait separately and run one at a time, because each may need all memory for results. */
+    private final LargeReads sortedReads;
 
     @SuppressWarnings("serial") // Never serialized.
     private final Map<RangeScan.Counted, Long> counts = new LinkedHashMap<>() {
@@ -60,9 +65,11 @@ public final class KvService implements Service {
         }
     };
 
-    public KvService(EtcdNode node, Budgets budgets) {
+    public KvService(EtcdNode node, Budgets budgets, LargeReads largeReads) {
         this.node = node;
         this.budgets = budgets;
+        this.largeReads = largeReads;
+        this.sortedReads = new LargeReads(budgets, System::nanoTime, 1);
     }
 
     @Override
@@ -78,7 +85,9 @@ public final class KvService implements Service {
         RangeRead read = Requests.range(request);
         call.auditTarget(request.getKey()::toStringUtf8);
         Consistency consistency = request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE;
-        node.whenReady(call, () -> new RangeScan(new RangePages(node, call, read), budgets, counts).start(consistency));
+        RangePages pages = new RangePages(node, call, read);
+        LargeReads queue = pages.isInScanOrder() ? largeReads : sortedReads;
+        node.whenReady(call, () -> new RangeScan(pages, budgets, queue, counts).start(consistency));
     }
 
     private void put(PutRequest request, Call<PutResponse> call) {

@@ -2,9 +2,9 @@ package io.balsa.etcd.kv;
 
 import io.balsa.admission.Budgets;
 import io.balsa.admission.RefusalLog;
-import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.etcd.support.LargeReads;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one Range request. It collects a small response, and hands a large one to a {@link StreamedRange}. A response that is not
- * sorted by key must fit into memory. Owned by the call's event loop.
+ * sorted by key must fit into memory. If memory is short, the scan drops its items, waits for its turn among the {@link LargeReads},
+ * and starts again. Owned by the call's event loop.
  */
 final class RangeScan {
     /** The cache key for the number of keys that a range had at a revision. */
@@ -45,19 +46,22 @@ final class RangeScan {
     private final Budgets budgets;
     private final Map<Counted, Long> counts;
     private final long limit;
+    private final LargeReads.Turn turn;
 
     private List<KeyValue> items = new ArrayList<>();
     private @Nullable StreamedRange streamed;
     private long scanned;
     private long matched;
     private long reservedBytes;
-    private int attempts;
+    private int attempts = 1;
+    private boolean hasWaited;
 
     /**
      * Creates the scan. {@code counts} caches the number of keys after a page, so that the remaining keys are not
      * counted again for every page that Kubernetes requests.
      */
-    RangeScan(RangePages pages, Budgets budgets, Map<Counted, Long> counts) {
+    RangeScan(RangePages pages, Budgets budgets, LargeReads queue, Map<Counted, Long> counts) {
+        this.turn = queue.turnOf(pages.call);
         this.pages = pages;
         this.read = pages.read;
         this.budgets = budgets;
@@ -66,6 +70,10 @@ final class RangeScan {
     }
 
     void start(Consistency consistency) {
+        pages.call.onClose(() -> {
+            release();
+            turn.end();
+        });
         Key single = read.range().singleKey();
         if (single != null) {
             pages.first(new Query.Get(single), consistency, result -> {
@@ -85,27 +93,35 @@ final class RangeScan {
                     consistency,
                     result -> reply(((QueryResult.Count) result).count()));
         } else {
-            pages.call.onClose(this::release);
             scan(consistency);
         }
     }
 
     private void scan(Consistency consistency) {
-        attempts++;
         pages.first(pages.page(null, limit), consistency, this::onPage);
     }
 
     private void startAgain() {
         release();
-        scanned = 0;
-        matched = 0;
-        if (attempts < ATTEMPTS_MAX) {
-            // A stale read suffices for the retry: the first attempt already met the requested consistency, and this
-            // server's state has only advanced since.
-            scan(Consistency.STALE);
+        if (attempts++ < ATTEMPTS_MAX) {
+            rescan();
         } else {
             pages.failAsOutdated();
         }
+    }
+
+    private void awaitTurn() {
+        release();
+        hasWaited = true;
+        turn.await(this::rescan);
+    }
+
+    private void rescan() {
+        scanned = 0;
+        matched = 0;
+        // A stale read suffices: the first attempt already met the requested consistency, and this server's state has
+        // only advanced since.
+        scan(Consistency.STALE);
     }
 
     private void onPage(QueryResult result) {
@@ -118,8 +134,9 @@ final class RangeScan {
         scanned += page.items().size();
         matched += matching.size();
         byte[] last = page.last();
-        add(matching.subList(0, (int) Math.min(wanted, matching.size())), last == null);
-        if (last == null) {
+        if (!tryAdd(matching.subList(0, (int) Math.min(wanted, matching.size())), last == null)) {
+            awaitTurn();
+        } else if (last == null) {
             reply(scanned);
         } else if (pages.isInScanOrder() && !pages.isFiltered() && scanned == limit) {
             countRest(last);
@@ -128,29 +145,38 @@ final class RangeScan {
         }
     }
 
-    private void add(List<KeyValue> more, boolean isLast) {
+    /** Adds items to the response, or returns false if the scan must wait for its turn. */
+    private boolean tryAdd(List<KeyValue> more, boolean isLast) {
         if (streamed != null) {
             streamed.measure(more);
-            return;
+            return true;
         }
         items.addAll(more);
+        if (hasWaited && pages.isInScanOrder() && !items.isEmpty()) {
+            return tryStream(); // A streamed response never has to wait again.
+        }
         if (isLast) {
-            return; // The last page needs no memory reservation, because the response is encoded immediately.
+            return true; // The last page needs no memory reservation, because the response is encoded immediately.
         }
         long bytes = reservedBytes + bytesOf(more);
         if (!pages.isInScanOrder()) {
-            collectForSorting(bytes);
-        } else if (bytes > COLLECTED_BYTES_MAX) {
-            List<KeyValue> collected = items;
-            release();
-            streamed = new StreamedRange(pages, budgets);
-            streamed.measure(collected);
-        } else if (!tryReserve(bytes)) {
-            throw new RpcException(Errors.TOO_MANY_REQUESTS);
+            return tryCollectForSorting(bytes);
         }
+        return (bytes <= COLLECTED_BYTES_MAX && tryReserve(bytes)) || tryStream();
     }
 
-    private void collectForSorting(long collectedBytes) {
+    private boolean tryStream() {
+        if (!turn.tryStart()) {
+            return false;
+        }
+        List<KeyValue> collected = items;
+        release();
+        streamed = new StreamedRange(pages, budgets);
+        streamed.measure(collected);
+        return true;
+    }
+
+    private boolean tryCollectForSorting(long collectedBytes) {
         long bytes = collectedBytes;
         if (items.size() / 2 > limit) {
             items = new ArrayList<>(read.filterAndSort(items).subList(0, (int) limit));
@@ -163,9 +189,7 @@ final class RangeScan {
             throw new RpcException(StatusCode.RESOURCE_EXHAUSTED.error(
                     "balsa: " + refusal + "; set a limit, or " + RefusalLog.RAISE_HEAP));
         }
-        if (!tryReserve(bytes)) {
-            throw new RpcException(Errors.TOO_MANY_REQUESTS);
-        }
+        return tryReserve(bytes);
     }
 
     private static long bytesOf(List<KeyValue> items) {
@@ -187,13 +211,12 @@ final class RangeScan {
     }
 
     private void release() {
-        budgets.memory().releaseCollected(reservedBytes);
-        reservedBytes = 0;
-        items = new ArrayList<>();
-        if (streamed != null) {
-            streamed.close();
-            streamed = null;
+        if (reservedBytes > 0) {
+            budgets.memory().releaseCollected(reservedBytes);
+            reservedBytes = 0;
         }
+        items = new ArrayList<>();
+        streamed = null;
     }
 
     private void countRest(byte[] last) {
@@ -230,6 +253,8 @@ final class RangeScan {
         if (read.content() == RangeRead.Content.KEYS) {
             result = result.stream().map(KeyValue::withoutValue).toList();
         }
-        pages.call.reply(TxnResponses.range(pages.header(), new TxnResult.Range(count, more, result)));
+        if (!pages.call.tryReply(TxnResponses.range(pages.header(), new TxnResult.Range(count, more, result)))) {
+            awaitTurn();
+        }
     }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.admission.Budgets;
 import io.balsa.etcd.proto.RangeResponse;
-import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.PartialReply;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
@@ -20,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * range, and this class then reads it again at the same revision, as fast as the client takes it. Owned by the call's event loop.
  */
 final class StreamedRange {
-    /** Reserved in the response memory for the whole call, which limits how many such ranges run at once. */
-    private static final int RESERVED_BYTES = 4 << 20;
-
     /** Protobuf's limit for a message, less the other fields. */
     private static final long BYTES_MAX = Integer.MAX_VALUE - 1_024;
 
@@ -41,11 +37,7 @@ final class StreamedRange {
      */
     private @Nullable Runnable nextRead;
 
-    /** Throws {@link RpcException} if too many large ranges are running. The caller calls {@link #close}. */
     StreamedRange(RangePages pages, Budgets budgets) {
-        if (!budgets.memory().tryAddUnsent(RESERVED_BYTES, true)) {
-            throw new RpcException(Errors.TOO_MANY_REQUESTS);
-        }
         this.pages = pages;
         this.budgets = budgets;
     }
@@ -112,9 +104,5 @@ final class StreamedRange {
         } else {
             readAfter(page.last(), reply);
         }
-    }
-
-    void close() {
-        budgets.memory().addUnsent(-RESERVED_BYTES);
     }
 }

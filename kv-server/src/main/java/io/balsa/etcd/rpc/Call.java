@@ -53,6 +53,9 @@ public interface Call<R extends Message> {
     /** Sends the only or last response, and ends the call. */
     void reply(R response);
 
+    /** Like {@link #reply}, but returns false and leaves the call open if there is not enough memory for the response. */
+    boolean tryReply(R response);
+
     /**
      * Sends one response of a stream. Do not send while {@link #isWritable} is false: the call fails if response memory
      * runs out.

@@ -45,7 +45,7 @@ public record Method<Q extends Message, R extends Message>(
     public enum Effect {
         /** Changes nothing, so the client can safely retry it. */
         READ,
-        /** Changes the cluster itself, or copies all of its data. Every such call is written to the audit log. */
+        /** Changes keys or leases. */
         WRITE,
         /** Changes the cluster or copies all of its data. Every such call is written to the audit log. */
         ADMINISTER

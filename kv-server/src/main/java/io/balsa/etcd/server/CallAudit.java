@@ -5,7 +5,6 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.kv.Credential;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the audit log entries of calls, with the HTTP statuses that the native port uses. */
@@ -28,7 +27,7 @@ final class CallAudit {
 
     static void record(
             ClientConnection connection,
-            Credential caller,
+            @Nullable String user,
             String route,
             @Nullable String target,
             @Nullable RpcError error) {
@@ -36,7 +35,7 @@ final class CallAudit {
         environment
                 .audit()
                 .record(AuditRules.entry(
-                        environment.server().userOf(caller),
+                        user,
                         connection.certificate(),
                         connection.budget.address(),
                         route,

@@ -74,6 +74,9 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private @Nullable Runnable onClose;
     private @Nullable Supplier<String> auditTarget;
     private @Nullable Credential credential;
+    /** The caller's name, kept for the audit log because the credential may be revoked during the call. */
+    private @Nullable String user;
+
     private boolean open = true;
     /** The number of slots that this call takes in the {@link CallLimit}. */
     private int slots;
@@ -213,7 +216,16 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         if (credential == null) {
             credential = presentToken();
         }
+        if (method.effect() == Method.Effect.ADMINISTER || method.kind().isLongLived()) {
+            identify(credential);
+        }
         return credential;
+    }
+
+    private void identify(Credential caller) {
+        if (user == null) {
+            user = connection.dispatcher.environment.server().userOf(caller);
+        }
     }
 
     /**
@@ -263,15 +275,21 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public void reply(R response) {
-        boolean mayRetry = method.effect() == Method.Effect.READ;
-        if (!isConnected()) {
-            return;
+        if (!tryReply(response)) {
+            // An applied write must not look rejected.
+            fail(method.effect() == Method.Effect.READ ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT);
         }
-        if (writer.reply(response, mayRetry)) {
+    }
+
+    @Override
+    public boolean tryReply(R response) {
+        if (isConnected()) {
+            if (!writer.reply(response, method.effect() == Method.Effect.READ)) {
+                return false;
+            }
             close(null);
-        } else {
-            fail(mayRetry ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT); // An applied write must not look rejected.
         }
+        return true;
     }
 
     @Override
@@ -382,7 +400,8 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     }
 
     private void audit(@Nullable RpcError error) {
-        CallAudit.record(connection, credential(), route.name(), auditTarget == null ? null : auditTarget.get(), error);
+        identify(credential());
+        CallAudit.record(connection, user, route.name(), auditTarget == null ? null : auditTarget.get(), error);
     }
 
     /**

@@ -188,7 +188,7 @@ public final class EtcdNode {
      * no credentials.
      *
      * @param call the call to serve; it is failed only if a member runs a release that is too old for the etcd API
-     * @param next receives the revision, unless the call has closed
+     * @param next receives the {@link ReadResult.Served#arrivalRevision}, unless the call has closed
      */
     public void awaitRevision(Call<?> call, LongConsumer next) {
         Runnable retry = () -> call.after(RETRY_MILLIS, () -> awaitRevision(call, next));
@@ -196,7 +196,7 @@ public final class EtcdNode {
             if (!(result instanceof ReadResult.Served served)) {
                 retry.run();
             } else if (call.isOpen()) {
-                next.accept(served.result().revision());
+                next.accept(served.arrivalRevision());
             }
         });
         if (!call.isOpen()) {

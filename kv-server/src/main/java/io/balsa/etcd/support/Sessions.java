@@ -19,23 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies the tokens that {@code Authenticate} returns for a password. A token expires when this server has not seen it for
- * some time, counted from its creation. Thread-safe.
+ * some time, counted from its creation, and when the {@link Access#sessionEpoch} changes. Thread-safe.
  *
  * <p>Every server can verify a token without a write. Like a client proof in SCRAM (RFC 5802), it holds the password's secret, masked
  * with an HMAC whose key is the stored hash of that secret. Neither a token nor a copy of the state suffices to create another token.
  *
  * <pre>
- *   token   "balsa." | base64url( issuedSeconds:8 | secret XOR HMAC-SHA256(stored hash, issuedSeconds):32 | user )
+ *   token   "balsa." | base64url( stamp | secret XOR HMAC-SHA256(stored hash, stamp):32 | user )
+ *   stamp   sessionEpoch:3 | issuedSeconds:5
  * </pre>
  */
 public final class Sessions {
     private static final String PREFIX = "balsa.";
     private static final int SECRET_BYTES = 32;
+    private static final int SECONDS_BITS = 40;
 
     /** Further tokens are still accepted, but using them does not extend their lifetime. */
     private static final int REMEMBERED_MAX = 50_000;
 
-    private record Session(Credential credential, long usedSeconds) {}
+    private record Session(Credential credential, int epoch, long usedSeconds) {}
 
     private final Supplier<Access> access;
     private final LongSupplier epochMillis;
@@ -55,14 +57,14 @@ public final class Sessions {
         if (stored == null || !matches(secret, stored)) {
             return null;
         }
-        long now = nowSeconds();
+        long stamp = ((long) access.get().sessionEpoch() << SECONDS_BITS) | nowSeconds();
         byte[] name = user.getBytes(StandardCharsets.US_ASCII);
         return PREFIX
                 + Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(ByteBuffer.allocate(Long.BYTES + SECRET_BYTES + name.length)
-                                .putLong(now)
-                                .put(mask(secret, stored, now))
+                                .putLong(stamp)
+                                .put(mask(secret, stored, stamp))
                                 .put(name)
                                 .array());
     }
@@ -87,7 +89,7 @@ public final class Sessions {
             return acceptsExpired ? session.credential : null;
         }
         if (known == null ? hasSpace(now) : known.usedSeconds < now) {
-            used.put(token, new Session(session.credential, Math.max(now, session.usedSeconds)));
+            used.put(token, new Session(session.credential, session.epoch, Math.max(now, session.usedSeconds)));
         }
         return session.credential;
     }
@@ -102,18 +104,20 @@ public final class Sessions {
         if (in.remaining() < Long.BYTES + SECRET_BYTES) {
             return null;
         }
-        long issued = in.getLong();
+        long stamp = in.getLong();
         byte[] masked = new byte[SECRET_BYTES];
         in.get(masked);
         Password stored =
                 access.get().passwordOf(StandardCharsets.US_ASCII.decode(in).toString());
-        return stored != null && matches(mask(masked, stored, issued), stored)
-                ? new Session(stored.token(), issued)
+        return stored != null && matches(mask(masked, stored, stamp), stored)
+                ? new Session(stored.token(), (int) (stamp >>> SECONDS_BITS), stamp & ((1L << SECONDS_BITS) - 1))
                 : null;
     }
 
     private boolean hasExpired(Session session, long now) {
-        return session.usedSeconds < now - idleSecondsMax;
+        Access current = access.get();
+        return session.usedSeconds < now - idleSecondsMax
+                || (current.isAuthEnabled() && session.epoch != current.sessionEpoch());
     }
 
     private boolean hasSpace(long now) {
@@ -133,12 +137,12 @@ public final class Sessions {
     }
 
     /** Masks a secret, or unmasks it again. */
-    private static byte[] mask(byte[] secret, Password stored, long issuedSeconds) {
+    private static byte[] mask(byte[] secret, Password stored, long stamp) {
         try {
             Mac hmac = Mac.getInstance("HmacSHA256");
             hmac.init(new SecretKeySpec(stored.token().sharedBytes(), hmac.getAlgorithm()));
-            byte[] masked = hmac.doFinal(
-                    ByteBuffer.allocate(Long.BYTES).putLong(issuedSeconds).array());
+            byte[] masked =
+                    hmac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
             for (int i = 0; i < masked.length; i++) {
                 masked[i] ^= secret[i];
             }

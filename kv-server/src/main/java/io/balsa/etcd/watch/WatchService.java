@@ -19,6 +19,7 @@ public final class WatchService implements Service {
     private final WatchLoop loop;
     private final Budgets budgets;
     private final Set<WatchStream> streams = new LinkedHashSet<>();
+    private final RequestOrder.Shared pendingRequests = new RequestOrder.Shared();
     private long ticks;
 
     /** Creates the service. It drives the timers of {@code loop}, which holds the watches of this event loop. */
@@ -35,7 +36,8 @@ public final class WatchService implements Service {
                 .scheduleWithFixedDelay(
                         () -> tick(queue), WatchLoop.TICK_MILLIS, WatchLoop.TICK_MILLIS, TimeUnit.MILLISECONDS);
         handlers.stream(Methods.WATCH, call -> {
-            WatchStream stream = new WatchStream(node, loop, budgets, queue, call);
+            WatchStream stream =
+                    new WatchStream(node, loop, budgets, queue, new RequestOrder(call, pendingRequests), call);
             streams.add(stream);
             call.onWritable(stream::proceed);
             call.onClose(() -> {

@@ -34,6 +34,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     final Call<WatchResponse> call;
 
     private final EtcdNode node;
+    private final RequestOrder order;
     private final boolean openedWithoutAuthentication;
     private final Map<Long, StreamWatcher> watchers = new LinkedHashMap<>();
     private long nextId;
@@ -41,11 +42,18 @@ final class WatchStream implements RequestStream<WatchRequest> {
     /** The least revision that the pending progress response must report; 0 if none was requested. */
     private long progressFrom;
 
-    WatchStream(EtcdNode node, WatchLoop loop, Budgets budgets, LargeRevisionQueue queue, Call<WatchResponse> call) {
+    WatchStream(
+            EtcdNode node,
+            WatchLoop loop,
+            Budgets budgets,
+            LargeRevisionQueue queue,
+            RequestOrder order,
+            Call<WatchResponse> call) {
         this.node = node;
         this.loop = loop;
         this.budgets = budgets;
         this.queue = queue;
+        this.order = order;
         this.openedWithoutAuthentication = !node.access().isAuthEnabled();
         this.call = call;
     }
@@ -54,33 +62,39 @@ final class WatchStream implements RequestStream<WatchRequest> {
     public void onRequest(WatchRequest request) {
         if (request.hasCreateRequest()) {
             WatchOptions options = WatchOptions.of(request.getCreateRequest());
-            call.pause();
-            node.awaitRevision(call, revision -> {
-                if (create(options, revision)) {
-                    call.resume();
-                }
-            });
+            RequestOrder.Slot slot = order.add();
+            node.awaitRevision(call, revision -> slot.complete(() -> create(options, revision)));
         } else if (request.hasCancelRequest()) {
-            StreamWatcher watcher = watchers.get(request.getCancelRequest().getWatchId());
-            if (watcher != null) {
-                // The node's status may be older than what the watch has already reported.
-                cancel(watcher, response(watcher.id, Math.max(knownRevision(), watcher.sentRevision())));
-            }
-        } else if (request.hasProgressRequest() && !watchers.isEmpty()) {
+            long id = request.getCancelRequest().getWatchId();
+            order.run(() -> onCancelRequest(id));
+        } else if (request.hasProgressRequest()) {
+            order.run(this::onProgressRequest);
+        }
+    }
+
+    private void onCancelRequest(long id) {
+        StreamWatcher watcher = watchers.get(id);
+        if (watcher != null) {
+            // The node's status may be older than what the watch has already reported.
+            cancel(watcher, response(id, Math.max(knownRevision(), watcher.sentRevision())));
+        }
+    }
+
+    private void onProgressRequest() {
+        if (!watchers.isEmpty()) {
             progressFrom = Math.max(1, node.writtenRevision());
             respondToProgressRequest();
         }
     }
 
-    /** Creates a watch and responds to the request. Returns false if the whole stream is being ended instead. */
-    private boolean create(WatchOptions options, long revision) {
+    /** Creates a watch and responds to the request, unless the whole stream has to end. */
+    private void create(WatchOptions options, long revision) {
         Selection selection = Selection.ofRange(options.range(), node.caller(call));
         call.auditTarget(() -> new String(options.range().start(), StandardCharsets.UTF_8));
         if (!selection.isAllowed(node.access())) {
-            if (endIfAuthenticationBegan()) {
-                return false;
+            if (!endIfAuthenticationBegan()) {
+                reject(revision, auditDenial());
             }
-            reject(revision, auditDenial());
         } else if (options.emptyRange()) {
             reject(revision, "mvcc: watcher range is empty");
         } else if (options.id() != 0 && watchers.containsKey(options.id())) {
@@ -89,28 +103,28 @@ final class WatchStream implements RequestStream<WatchRequest> {
             long id = options.id() != 0 ? options.id() : unusedId();
             StreamWatcher watcher = new StreamWatcher(this, id, options, selection, revision);
             if (!watcher.open(revision)) {
-                return rejectAsFull(revision);
+                rejectAsFull(revision);
+                return;
             }
             watchers.put(id, watcher);
             call.send(response(id, revision).setCreated(true).build());
         }
-        return true;
     }
 
     /**
-     * Handles a new watch that would exceed the server's limit on watches. Normally this ends the whole stream and
-     * returns false, because clients reopen a stream but do not retry a rejected watch. If this stream has at least
-     * half of the allowed watches, it rejects only the new watch and returns true.
+     * Handles a new watch that would exceed the server's limit on watches. Normally this ends the whole stream,
+     * because clients reopen a stream but do not retry a rejected watch. If this stream has at least
+     * half of the allowed watches, it rejects only the new watch.
      */
-    private boolean rejectAsFull(long revision) {
+    private void rejectAsFull(long revision) {
         String reason = "a server can have at most " + Watches.WATCHES_MAX + " watches";
         budgets.refusals().warn("refused an etcd watch: " + reason, "spread the clients over all servers");
         if (watchers.size() < Watches.WATCHES_MAX / 2) {
             call.after(FULL_DELAY_MILLIS, () -> call.fail(StatusCode.UNAVAILABLE.error("balsa: " + reason)));
-            return false;
+            order.close();
+            return;
         }
         reject(revision, "balsa: " + reason);
-        return true;
     }
 
     /**
@@ -194,6 +208,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     }
 
     void close() {
+        order.close();
         watchers.values().forEach(StreamWatcher::close);
         watchers.clear();
     }

@@ -16,21 +16,30 @@ import io.balsa.etcd.AllMethods;
 import io.balsa.etcd.EtcdClient;
 import io.balsa.etcd.EtcdCluster;
 import io.balsa.etcd.proto.AuthRoleAddRequest;
+import io.balsa.etcd.proto.AuthRoleGetRequest;
 import io.balsa.etcd.proto.AuthRoleGrantPermissionRequest;
 import io.balsa.etcd.proto.AuthUserAddRequest;
 import io.balsa.etcd.proto.AuthUserChangePasswordRequest;
+import io.balsa.etcd.proto.AuthUserDeleteRequest;
 import io.balsa.etcd.proto.AuthUserGrantRoleRequest;
+import io.balsa.etcd.proto.AuthUserRevokeRoleRequest;
 import io.balsa.etcd.proto.AuthenticateRequest;
 import io.balsa.etcd.proto.Permission;
+import io.balsa.etcd.proto.WatchCreateRequest;
+import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.kv.HistoryCommand;
+import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,6 +186,162 @@ final class AuthManagementTest {
         assertThat(app.failure(Methods.PUT, put("exactly", "1").build())).isEqualTo(Errors.PERMISSION_DENIED);
     }
 
+    private static AuthUserGrantRoleRequest userRole(String user, String role) {
+        return AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
+    }
+
+    private static AuthUserChangePasswordRequest password(String user, String password) {
+        return AuthUserChangePasswordRequest.newBuilder()
+                .setName(user)
+                .setPassword(password)
+                .build();
+    }
+
+    private static AuthUserDeleteRequest deletion(String user) {
+        return AuthUserDeleteRequest.newBuilder().setName(user).build();
+    }
+
+    @Test
+    void nameOperatorIsReserved() {
+        assertThat(List.of(
+                        root.failure(
+                                Methods.USER_ADD,
+                                AuthUserAddRequest.newBuilder()
+                                        .setName("operator")
+                                        .build()),
+                        root.failure(Methods.USER_CHANGE_PASSWORD, password("operator", "secret")),
+                        root.failure(Methods.USER_GRANT_ROLE, userRole(APP, "operator")),
+                        root.failure(Methods.USER_GRANT_ROLE, userRole("operator", "app")),
+                        root.failure(
+                                Methods.ROLE_ADD,
+                                AuthRoleAddRequest.newBuilder()
+                                        .setName("operator")
+                                        .build()),
+                        root.failure(
+                                Methods.ROLE_GRANT_PERMISSION,
+                                grant("a", "").toBuilder().setName("operator").build())))
+                .allSatisfy(error -> assertThat(error.message()).contains("'operator' is reserved"));
+        assertThat(root.call(Methods.USER_LIST).getUsersList()).doesNotContain("operator");
+    }
+
+    @Test
+    void doctorReportsTheOperatorUserAndRoleUntilTheyAreRemoved(@TempDir Path directory) throws Exception {
+        try (BalsaClient client = nativeClient(nativeToken)) {
+            client.access().putUser("operator", List.of("operator"));
+            client.access().putUser("alice", List.of("operator"));
+        }
+        Path tokenFile = Files.writeString(Files.createTempFile(directory, "root", ""), nativeToken);
+        assertThat(doctor(tokenFile)).contains("operator-user", "operator-role");
+
+        root.call(Methods.USER_DELETE, deletion("operator"));
+        root.call(
+                Methods.USER_REVOKE_ROLE,
+                AuthUserRevokeRoleRequest.newBuilder()
+                        .setName("alice")
+                        .setRole("operator")
+                        .build());
+        assertThat(doctor(tokenFile)).contains("healthy").doesNotContain("operator-");
+    }
+
+    private static String doctor(Path tokenFile) {
+        return LocalNode.run(
+                        Balsa.forSingleCommand(new DoctorCommand()),
+                        "--json",
+                        "--timeout=1m",
+                        "--endpoints=" + cluster.peer(0).node().url,
+                        "--token-file=" + tokenFile)
+                .output();
+    }
+
+    @Test
+    void repeatedProvisioningKeepsSessionsAndWatches() throws InterruptedException {
+        EtcdClient app = anonymous.with("token", token(APP, "app secret"));
+        try (var watch = app.open(Methods.WATCH)) {
+            watch.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("exact")))
+                    .build());
+            assertThat(watch.next().getCreated()).isTrue();
+            root.call(Methods.USER_CHANGE_PASSWORD, password(APP, "app secret"));
+            root.call(Methods.ROLE_GRANT_PERMISSION, grant("exact", ""));
+            root.call(Methods.USER_GRANT_ROLE, userRole(APP, "app"));
+            root.call(Methods.AUTH_ENABLE);
+
+            app.call(Methods.PUT, put("exact", "again").build());
+            assertThat(watch.next().getEventsList()).hasSize(1);
+        }
+    }
+
+    @Test
+    void grantKeepsTheLockPermission() {
+        try (BalsaClient client = nativeClient(nativeToken)) {
+            client.access().putRole(Role.named("locker").with("a/", Right.LOCK));
+            for (int run = 0; run < 2; run++) {
+                root.call(
+                        Methods.ROLE_GRANT_PERMISSION,
+                        grant("a/", "a0").toBuilder().setName("locker").build());
+                assertThat(client.access().roles())
+                        .contains(Role.named("locker").with("a/", Right.READ, Right.WRITE, Right.WATCH, Right.LOCK));
+            }
+        }
+    }
+
+    @Test
+    void watchAndBackupPermissionsAreShownAsRead(@TempDir Path directory) throws Exception {
+        Path tokenFile = Files.writeString(Files.createTempFile(directory, "root", ""), nativeToken);
+        cluster.peer(0)
+                .node()
+                .balsa(
+                        "role",
+                        "set",
+                        "observer",
+                        "--grant=watch:w/",
+                        "--grant=lock:l/",
+                        "--cluster=backup",
+                        "--token-file=" + tokenFile);
+        assertThat(root.call(
+                                Methods.ROLE_GET,
+                                AuthRoleGetRequest.newBuilder()
+                                        .setRole("observer")
+                                        .build())
+                        .getPermList())
+                .extracting(shown -> shown.getPermType() + " " + shown.getKey().toStringUtf8())
+                .containsExactly("READ \0", "READ w/");
+    }
+
+    @Test
+    void auditLogNamesACallerWhoseCredentialEndsDuringTheCall() throws Exception {
+        addUser(root, "leaving", "old secret");
+        root.call(Methods.USER_GRANT_ROLE, userRole("leaving", "root"));
+        anonymous
+                .with("token", token("leaving", "old secret"))
+                .call(Methods.USER_CHANGE_PASSWORD, password("leaving", "new secret"));
+        EtcdClient leaving = anonymous.with("token", token("leaving", "new secret"));
+        try (BalsaClient client = nativeClient(nativeToken);
+                var watch = leaving.open(Methods.WATCH)) {
+            URLConnection nativeWatch = URI.create(cluster.peer(0).node().url + "/v1/watch?prefix=a")
+                    .toURL()
+                    .openConnection();
+            nativeWatch.setRequestProperty(
+                    "Authorization",
+                    "Bearer " + client.access().newToken("leaving").secret());
+            watch.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+                    .build());
+            assertThat(watch.next().getCanceled()).isFalse();
+            try (InputStream events = nativeWatch.getInputStream()) {
+                leaving.call(Methods.USER_DELETE, deletion("leaving"));
+                events.transferTo(OutputStream.nullOutputStream());
+            }
+            assertThat(watch.next().getCanceled()).isTrue();
+        }
+        for (String route : List.of("Auth/UserChangePassword", "Auth/UserDelete", "Watch/Watch", "/v1/watch")) {
+            await().pollDelay(Duration.ZERO)
+                    .atMost(EtcdClient.WAIT_MAX)
+                    .untilAsserted(
+                            () -> assertThat(Files.readString(audit)).containsPattern("\"who\":\"leaving\".*" + route));
+        }
+    }
+
     @Test
     void otherRangesAreRejected() {
         for (String end : List.of("c", "\0")) {
@@ -279,7 +444,12 @@ final class AuthManagementTest {
             String token =
                     follower.call(Methods.AUTHENTICATE, login("root", "first")).getToken();
             assertThat(leader.with("token", token).call(Methods.USER_LIST).getUsersList())
-                    .containsExactly("operator", "root");
+                    .containsExactly("root");
+
+            leader.with("token", token).call(Methods.AUTH_DISABLE);
+            leader.call(Methods.AUTH_ENABLE);
+            assertThat(leader.with("token", token).failure(Methods.USER_LIST, Methods.USER_LIST.request()))
+                    .isEqualTo(Errors.INVALID_TOKEN);
         }
     }
 

@@ -48,6 +48,9 @@ final class EtcdctlAuthTour {
             CLIENT user get root
             CLIENT role get root
             CLIENT auth disable
+            ROOT auth enable
+            ROOT user list
+            ROOT user delete operator
             ROOT user delete root
             ROOT user revoke-role root root
             ROOT role delete root

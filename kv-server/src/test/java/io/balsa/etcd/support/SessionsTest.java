@@ -69,6 +69,18 @@ final class SessionsTest {
     }
 
     @Test
+    void tokenExpiresWithItsEpoch() {
+        assertThat(issuer.use(token, false)).isEqualTo(STORED);
+        access = access.withAuthEnabled(true, false).withSessionEpoch(Access.SESSION_EPOCH_MAX);
+        String next = Objects.requireNonNull(issuer.issue("app", SECRET));
+        for (Sessions server : List.of(issuer, server())) {
+            assertThat(server.use(token, false)).isNull();
+            assertThat(server.use(token, true)).isEqualTo(STORED);
+            assertThat(server.use(next, false)).isEqualTo(STORED);
+        }
+    }
+
+    @Test
     void tokenContainsNeitherTheSecretNorItsStoredHash() {
         assertThat(latin(decoded())).doesNotContain(latin(SECRET), latin(STORED.sharedBytes()));
     }
