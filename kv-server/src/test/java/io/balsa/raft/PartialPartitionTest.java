@@ -2,25 +2,26 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.PartialPartitions.Logs;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Whatever links are cut, each direction by itself: as long as some server hears a majority and is heard by it, the
- * cluster finds one that leads for good, and it commits.
- */
+/** A cluster with one-way link failures elects a stable leader that commits, if enough links remain. */
 class PartialPartitionTest {
-    @Test
-    void threeServersElectALeaderInEveryOneWayPartitionThatAllowsOne() {
+    @ParameterizedTest
+    @EnumSource
+    void threeServersElectALeaderInEveryOneWayPartitionThatAllowsOne(Logs logs) {
         // Of three pairs, each works both ways in 1 of 4 graphs: 64 - 27 graphs have one that does; three old leaders.
-        assertThat(PartialPartitions.checkAllOfThree()).isEqualTo(3 * (64 - 27));
+        assertThat(PartialPartitions.checkAllOfThree(logs)).isEqualTo(3 * (64 - 27));
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("slow")
-    void fiveServersElectALeaderInSampledPartitionsThatAllowOne() {
+    void fiveServersElectALeaderInSampledPartitionsThatAllowOne(Logs logs) {
         long seed = Long.getLong("balsa.seed", 5);
         System.out.println("PartialPartitionTest: -Dbalsa.seed=" + seed);
-        assertThat(PartialPartitions.checkSomeOfFive(2_000, seed)).isGreaterThan(700);
+        assertThat(PartialPartitions.checkSomeOfFive(2_000, seed, logs)).isGreaterThan(700);
     }
 }

@@ -7,16 +7,23 @@ public final class PartialPartitions {
     private static final int SETTLE_TICKS = 10 * TestCluster.CONFIG.electionTicksMax();
     private static final int STABLE_TICKS = 5 * TestCluster.CONFIG.electionTicksMax();
 
+    /** Whether the old leader appends an entry after the cut, which reaches only some servers. */
+    enum Logs {
+        EQUAL,
+        UNEQUAL
+    }
+
     private PartialPartitions() {}
 
     /**
-     * Cuts links in a healthy cluster. If any server still has two-way links to a majority, requires a stable leader
-     * that can commit within ten election timeouts.
+     * Cuts links in a healthy cluster, and throws an AssertionError unless a stable leader commits ten election timeouts
+     * later. With equal logs, it is enough that one server has two-way links to a majority. Otherwise that server may lack
+     * entries and be unelectable, so a majority must be fully connected.
      *
-     * @param graph has bit {@code (from - 1) * size + to - 1} set for each working link
-     * @return false if no server reaches a majority, so that nothing was checked
+     * @param graph bit {@code (from - 1) * size + to - 1} is set where the link works
+     * @return whether the graph requires a leader
      */
-    public static boolean check(long graph, int size, int oldLeader, long seed) {
+    private static boolean check(long graph, int size, int oldLeader, long seed, Logs logs) {
         TestCluster cluster = new TestCluster(
                 size, TestCluster.CONFIG, new TestCluster.Watcher() {}, id -> new SplittableRandom(seed * 31 + id));
         cluster.elect(oldLeader);
@@ -30,8 +37,13 @@ public final class PartialPartitions {
                 }
             }
         }
+        if (logs == Logs.UNEQUAL) {
+            cluster.propose(oldLeader, "during");
+        }
         cluster.run(SETTLE_TICKS);
-        if (!hasConnectedMajority(graph, size)) {
+        boolean needsLeader =
+                logs == Logs.EQUAL ? anyReachesAMajority(graph, size) : hasFullyConnectedMajority(graph, size);
+        if (!needsLeader) {
             return false;
         }
         String description =
@@ -61,7 +73,7 @@ public final class PartialPartitions {
         return from == to || ((graph >> ((from - 1) * size + (to - 1))) & 1) == 1;
     }
 
-    private static boolean hasConnectedMajority(long graph, int size) {
+    private static boolean anyReachesAMajority(long graph, int size) {
         for (int server = 1; server <= size; server++) {
             int reached = 0;
             for (int other = 1; other <= size; other++) {
@@ -76,8 +88,23 @@ public final class PartialPartitions {
         return false;
     }
 
+    private static boolean hasFullyConnectedMajority(long graph, int size) {
+        for (int subset = 0; subset < 1 << size; subset++) {
+            long links = 0;
+            for (int from = 0; from < size; from++) {
+                if ((subset & (1 << from)) != 0) {
+                    links |= (long) (subset & ~(1 << from)) << (from * size);
+                }
+            }
+            if (Integer.bitCount(subset) > size / 2 && (graph & links) == links) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Checks all 64 graphs with each initial leader, and returns the number of cases that required a leader. */
-    public static int checkAllOfThree() {
+    static int checkAllOfThree(Logs logs) {
         int checked = 0;
         for (int links = 0; links < 64; links++) {
             long graph = 0;
@@ -90,7 +117,7 @@ public final class PartialPartitions {
                 }
             }
             for (int oldLeader = 1; oldLeader <= 3; oldLeader++) {
-                checked += check(graph, 3, oldLeader, links) ? 1 : 0;
+                checked += check(graph, 3, oldLeader, links, logs) ? 1 : 0;
             }
         }
         return checked;
@@ -98,10 +125,10 @@ public final class PartialPartitions {
 
     /** Checks both cluster sizes. The planted-bug tests call this by reflection. */
     public static int check(int samples) {
-        return checkAllOfThree() + checkSomeOfFive(samples, 1);
+        return checkAllOfThree(Logs.EQUAL) + checkSomeOfFive(samples, 1, Logs.EQUAL);
     }
 
-    public static int checkSomeOfFive(int samples, long seed) {
+    static int checkSomeOfFive(int samples, long seed, Logs logs) {
         SplittableRandom random = new SplittableRandom(seed);
         int checked = 0;
         for (int sample = 0; sample < samples; sample++) {
@@ -109,7 +136,7 @@ public final class PartialPartitions {
             if (random.nextBoolean()) {
                 graph |= random.nextLong(); // Three quarters of the links work.
             }
-            checked += check(graph, 5, random.nextInt(1, 6), sample) ? 1 : 0;
+            checked += check(graph, 5, random.nextInt(1, 6), sample, logs) ? 1 : 0;
         }
         return checked;
     }
