@@ -1,8 +1,10 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.light.Sample;
+import io.balsa.benchmarks.light.Sample.Outcome;
+import io.balsa.benchmarks.light.Sample.Series;
+import io.balsa.benchmarks.light.StoreClient;
 import io.balsa.benchmarks.report.Spread;
-import io.balsa.benchmarks.slow.Sample.Outcome;
-import io.balsa.benchmarks.slow.Sample.Series;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.light.Sample.Outcome;
+import io.balsa.benchmarks.light.Sample.Series;
 import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Plot;
 import io.balsa.benchmarks.report.Spread;
-import io.balsa.benchmarks.slow.Sample.Outcome;
-import io.balsa.benchmarks.slow.Sample.Series;
 import io.balsa.benchmarks.slow.Target.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;

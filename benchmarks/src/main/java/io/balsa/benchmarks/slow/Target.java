@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.light.Sample.Series;
 import io.balsa.benchmarks.report.Spread;
-import io.balsa.benchmarks.slow.Sample.Series;
 import java.util.List;
 
 /** One of Balsa's goals under a fault, and whether a trial met it. */

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.light.Sample;
 import java.util.List;
 
 /**

@@ -1,7 +1,8 @@
 package io.balsa.benchmarks.slow;
 
-import io.balsa.benchmarks.slow.Sample.Outcome;
-import io.balsa.benchmarks.slow.Sample.Series;
+import io.balsa.benchmarks.light.Sample;
+import io.balsa.benchmarks.light.Sample.Outcome;
+import io.balsa.benchmarks.light.Sample.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

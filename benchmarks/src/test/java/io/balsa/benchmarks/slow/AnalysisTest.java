@@ -2,8 +2,9 @@ package io.balsa.benchmarks.slow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.benchmarks.slow.Sample.Outcome;
-import io.balsa.benchmarks.slow.Sample.Series;
+import io.balsa.benchmarks.light.Sample;
+import io.balsa.benchmarks.light.Sample.Outcome;
+import io.balsa.benchmarks.light.Sample.Series;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.cluster.Address;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /** Uses one Curator session, whose timeout is the lock's time to live. */
-final class ZooKeeperStoreClient implements StoreClient {
+public final class ZooKeeperStoreClient implements StoreClient {
     private static final int RETRY_PAUSE_MILLIS = 100;
     private static final int RETRIES = 3;
     private static final int ANY_VERSION = -1;
@@ -29,7 +29,7 @@ final class ZooKeeperStoreClient implements StoreClient {
     private final InterProcessMutex lock;
     private final String path;
 
-    ZooKeeperStoreClient(List<Address> servers, String name, Duration lockTtl) {
+    public ZooKeeperStoreClient(List<Address> servers, String name, Duration lockTtl) {
         int timeout = Math.toIntExact(lockTtl.toMillis());
         String endpoints = servers.stream().map(Address::clientHostAndPort).collect(Collectors.joining(","));
         this.client = CuratorFrameworkFactory.newClient(

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
 /**
  * One call, or one inspection of a cache.
@@ -6,14 +6,14 @@ package io.balsa.benchmarks.slow;
  * @param seconds its scheduled start; in a {@link Trial}, relative to the start of the fault
  * @param millis the call's latency, or the cache's staleness
  */
-record Sample(Series series, int client, double seconds, double millis, Outcome outcome) {
-    enum Series {
+public record Sample(Series series, int client, double seconds, double millis, Outcome outcome) {
+    public enum Series {
         PUT,
         GET,
         CACHE
     }
 
-    enum Outcome {
+    public enum Outcome {
         OK,
         FAILED,
         /** A put that may have been applied. */
@@ -21,11 +21,11 @@ record Sample(Series series, int client, double seconds, double millis, Outcome 
     }
 
     /** Returns the latency, or the timeout for an unsuccessful call, so that failing quickly is no advantage. */
-    double effectiveMillis() {
+    public double effectiveMillis() {
         return outcome == Outcome.OK ? millis : (double) StoreClient.TIMEOUT.toMillis();
     }
 
-    Sample relativeTo(double originSeconds) {
+    public Sample relativeTo(double originSeconds) {
         return new Sample(series, client, seconds - originSeconds, millis, outcome);
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.client.BalsaClient;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Uses Balsa's Java client with its default settings. */
-final class BalsaStoreClient implements StoreClient {
+public final class BalsaStoreClient implements StoreClient {
     private static final int ELECTIONS_MAX = 1000;
 
     private final BalsaClient client;
@@ -23,7 +23,7 @@ final class BalsaStoreClient implements StoreClient {
     private CachedPrefix cache = CachedPrefix.of(List.of());
     private @Nullable Held lock;
 
-    BalsaStoreClient(List<Address> servers, String name, Duration lockTtl) {
+    public BalsaStoreClient(List<Address> servers, String name, Duration lockTtl) {
         this.client = BalsaClient.builder()
                 .endpoints(servers.stream().map(Address::clientUrl).toList())
                 .build();

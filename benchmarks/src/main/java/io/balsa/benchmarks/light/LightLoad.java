@@ -1,7 +1,7 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
-import io.balsa.benchmarks.slow.Sample.Outcome;
-import io.balsa.benchmarks.slow.Sample.Series;
+import io.balsa.benchmarks.light.Sample.Outcome;
+import io.balsa.benchmarks.light.Sample.Series;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleFunction;
 
 /** An open loop: in every period, each client starts one put and one get, and its cache is inspected. */
-final class LightLoad implements AutoCloseable {
+public final class LightLoad implements AutoCloseable {
     private static final long PERIOD_NANOS = 100_000_000;
     private static final long SEED = 42;
 
@@ -35,18 +35,18 @@ final class LightLoad implements AutoCloseable {
     private volatile boolean closed;
 
     /** Starts the load. */
-    LightLoad(List<StoreClient> clients) {
+    public LightLoad(List<StoreClient> clients) {
         this.clients = clients;
         this.generator = CompletableFuture.runAsync(this::generate, task -> new Thread(task, "light-load").start());
     }
 
     /** Returns the time since the load started. */
-    double seconds() {
+    public double seconds() {
         return (System.nanoTime() - origin) / 1e9;
     }
 
     /** Waits until all calls scheduled in this interval have ended, and returns its samples. The load continues. */
-    List<Sample> await(double fromSeconds, double toSeconds) throws InterruptedException {
+    public List<Sample> await(double fromSeconds, double toSeconds) throws InterruptedException {
         while (generatedSeconds < toSeconds && !generator.isDone()) {
             TimeUnit.NANOSECONDS.sleep(PERIOD_NANOS);
         }

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.etcd.jetcd.ByteSequence;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Uses jetcd, which distributes calls round-robin as etcd's Go client does. A watch stands in for the cache. */
-final class EtcdStoreClient implements StoreClient {
+public final class EtcdStoreClient implements StoreClient {
     private final Client client;
     private final ByteSequence key;
     private final ByteSequence lockName;
@@ -20,7 +20,7 @@ final class EtcdStoreClient implements StoreClient {
     private final AtomicLong cachedRevision = new AtomicLong();
     private ByteSequence lockKey = ByteSequence.EMPTY;
 
-    EtcdStoreClient(List<Address> servers, String name, Duration lockTtl) {
+    public EtcdStoreClient(List<Address> servers, String name, Duration lockTtl) {
         this.client = Client.builder()
                 .endpoints(servers.stream().map(Address::clientUrl).toArray(String[]::new))
                 .loadBalancerPolicy("round_robin")

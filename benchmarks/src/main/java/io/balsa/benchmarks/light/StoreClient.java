@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.slow;
+package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.cluster.Address;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** An application that knows all endpoints, uses its own key, caches all clients' keys, and holds one lock. */
-interface StoreClient extends AutoCloseable {
+public interface StoreClient extends AutoCloseable {
     /** The timeout of every call, which is the default of Balsa's client. */
     Duration TIMEOUT = Duration.ofSeconds(5);
 
