@@ -104,6 +104,12 @@ public final class Compare implements Callable<Integer> {
     private int settleSeconds;
 
     @Option(
+            names = "--light-seconds",
+            defaultValue = "20",
+            description = "Duration of the light load in the workloads lifecycle and lifecycle-kubernetes.")
+    private int lightSeconds;
+
+    @Option(
             names = "--rounds",
             defaultValue = "5",
             description = "Number of rounds. Use 0 to run only --fail-over or --growth.")
@@ -236,9 +242,15 @@ public final class Compare implements Callable<Integer> {
                 systems.stream().filter(system -> !system.failOverOnly()).toList());
         Report report = new Report(results, command, Machine.describe(work), versions(systems));
         Rounds loads = new Rounds(settings, results, console);
-        if (together) {
+        for (String workload : workloadNames) {
+            if (Lifecycles.BURSTS.containsKey(workload)) {
+                new Lifecycles(settings, Duration.ofSeconds(lightSeconds), results, console)
+                        .run(workload, () -> report.write(out));
+            }
+        }
+        if (together && !settings.workloads().isEmpty()) {
             loads.runTogether(() -> report.write(out));
-        } else {
+        } else if (!settings.workloads().isEmpty()) {
             loads.run(() -> report.write(out));
         }
         FailOvers failoverRuns = new FailOvers(settings, results, console);
@@ -286,7 +298,10 @@ public final class Compare implements Callable<Integer> {
     private Settings settings(List<MeasuredSystem> systems) {
         return new Settings(
                 systems,
-                workloadNames.stream().map(Workload::named).toList(),
+                workloadNames.stream()
+                        .filter(name -> !Lifecycles.BURSTS.containsKey(name))
+                        .map(Workload::named)
+                        .toList(),
                 clients,
                 rates,
                 everyCount,

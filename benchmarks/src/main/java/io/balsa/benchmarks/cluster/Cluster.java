@@ -134,6 +134,15 @@ public final class Cluster implements AutoCloseable {
         return members.get(member).usage();
     }
 
+    /** Returns the CPU time that the running members have spent on JIT compilation. */
+    public double compilerSeconds() throws IOException {
+        double seconds = 0;
+        for (Member member : members) {
+            seconds += member.isAlive() ? Usage.compilerSeconds(member.pid()) : 0;
+        }
+        return seconds;
+    }
+
     public long pid(int member) {
         return members.get(member).pid();
     }

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -36,6 +37,22 @@ public record Usage(double cpuSeconds, long anonymousBytes, long fileBytes, long
                 field(status, "RssAnon:") * KIB,
                 (field(status, "RssFile:") + field(status, "RssShmem:")) * KIB,
                 field(io, "write_bytes:"));
+    }
+
+    /** Returns the CPU time of a running process's JIT compiler threads. Threads that have exited are not counted. */
+    static double compilerSeconds(long pid) throws IOException {
+        double seconds = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+            for (Path thread : threads) {
+                try {
+                    String stat = Files.readString(thread.resolve("stat"));
+                    seconds += stat.contains(" CompilerThre)") ? cpuSeconds(stat) : 0;
+                } catch (IOException exited) {
+                    // The thread has exited since it was listed.
+                }
+            }
+        }
+        return seconds;
     }
 
     /** Reads the usage of this JVM, which runs the load generator. */

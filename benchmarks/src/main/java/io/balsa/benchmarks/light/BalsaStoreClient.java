@@ -48,6 +48,11 @@ public final class BalsaStoreClient implements StoreClient {
     }
 
     @Override
+    public void lockAndUnlock() {
+        client.lock(name + "-brief").ttl(lockTtl).acquire(TIMEOUT).close();
+    }
+
+    @Override
     public boolean isNotApplied(Throwable failure) {
         return failure instanceof NotAppliedException;
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Uses jetcd, which distributes calls round-robin as etcd's Go client does. A watch stands in for the cache. */
 public final class EtcdStoreClient implements StoreClient {
@@ -18,11 +19,18 @@ public final class EtcdStoreClient implements StoreClient {
     private final ByteSequence lockName;
     private final Duration lockTtl;
     private final AtomicLong cachedRevision = new AtomicLong();
+    private long lease;
     private ByteSequence lockKey = ByteSequence.EMPTY;
 
-    public EtcdStoreClient(List<Address> servers, String name, Duration lockTtl) {
+    /** @param url gives the address at which a server speaks etcd's protocol */
+    public static Factory at(Function<Address, String> url) {
+        return (servers, name, lockTtl) ->
+                new EtcdStoreClient(servers.stream().map(url).toList(), name, lockTtl);
+    }
+
+    private EtcdStoreClient(List<String> urls, String name, Duration lockTtl) {
         this.client = Client.builder()
-                .endpoints(servers.stream().map(Address::clientUrl).toArray(String[]::new))
+                .endpoints(urls.toArray(String[]::new))
                 .loadBalancerPolicy("round_robin")
                 .build();
         this.key = bytes(PREFIX + "/" + name);
@@ -32,7 +40,7 @@ public final class EtcdStoreClient implements StoreClient {
 
     @Override
     public void start() throws Exception {
-        long lease = StoreClient.await(client.getLeaseClient().grant(lockTtl.toSeconds()))
+        lease = StoreClient.await(client.getLeaseClient().grant(lockTtl.toSeconds()))
                 .getID();
         client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {}));
         lockKey =
@@ -58,6 +66,13 @@ public final class EtcdStoreClient implements StoreClient {
     @Override
     public CompletableFuture<?> get() {
         return client.getKVClient().get(key);
+    }
+
+    @Override
+    public void lockAndUnlock() throws Exception {
+        ByteSequence held = StoreClient.await(client.getLockClient().lock(lockName.concat(bytes("-brief")), lease))
+                .getKey();
+        StoreClient.await(client.getLockClient().unlock(held));
     }
 
     @Override

@@ -26,6 +26,9 @@ public interface StoreClient extends AutoCloseable {
     /** Reads the key linearizably. */
     CompletableFuture<?> get();
 
+    /** Acquires and releases a second lock, for which no other client competes. */
+    void lockAndUnlock() throws Exception;
+
     /** Returns whether the library guarantees that a put with this failure had no effect. */
     default boolean isNotApplied(Throwable failure) {
         return false;

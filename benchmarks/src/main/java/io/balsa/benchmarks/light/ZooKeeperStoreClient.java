@@ -27,6 +27,7 @@ public final class ZooKeeperStoreClient implements StoreClient {
     private final CuratorFramework client;
     private final CuratorCache cache;
     private final InterProcessMutex lock;
+    private final InterProcessMutex briefLock;
     private final String path;
 
     public ZooKeeperStoreClient(List<Address> servers, String name, Duration lockTtl) {
@@ -36,6 +37,7 @@ public final class ZooKeeperStoreClient implements StoreClient {
                 endpoints, timeout, timeout, new ExponentialBackoffRetry(RETRY_PAUSE_MILLIS, RETRIES));
         this.cache = CuratorCache.build(client, PREFIX);
         this.lock = new InterProcessMutex(client, "/locks/" + name);
+        this.briefLock = new InterProcessMutex(client, "/locks/" + name + "-brief");
         this.path = PREFIX + "/" + name;
     }
 
@@ -44,7 +46,11 @@ public final class ZooKeeperStoreClient implements StoreClient {
         client.start();
         client.create().orSetData().creatingParentsIfNeeded().forPath(path);
         cache.start();
-        if (!lock.acquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        acquire(lock);
+    }
+
+    private void acquire(InterProcessMutex mutex) throws Exception {
+        if (!mutex.acquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IOException("timed out acquiring the lock for " + path);
         }
     }
@@ -62,6 +68,12 @@ public final class ZooKeeperStoreClient implements StoreClient {
             session.sync(path, (code, at, context) -> {}, null);
             session.getData(path, false, (code, at, context, data, stat) -> complete(result, code, stat), null);
         });
+    }
+
+    @Override
+    public void lockAndUnlock() throws Exception {
+        acquire(briefLock);
+        briefLock.release();
     }
 
     /** Bypasses Curator's retries, which would repeat puts whose outcome is unknown. */

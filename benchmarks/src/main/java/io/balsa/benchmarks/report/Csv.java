@@ -2,6 +2,7 @@ package io.balsa.benchmarks.report;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats the individual measurements as CSV, with one file per kind. */
 final class Csv {
@@ -71,6 +72,33 @@ final class Csv {
         StringBuilder csv = new StringBuilder("servers,nodes,seconds\n");
         starts.forEach(start -> line(csv, start.servers(), start.nodes(), start.seconds()));
         return csv.toString();
+    }
+
+    /** Each burst has a line, whose last field lists the operations of each second. */
+    static String lifecycles(List<Lifecycle> runs) {
+        StringBuilder csv = new StringBuilder("system,workload,round,startSeconds,lightPutMillis,lightGetMillis,"
+                + "lightLockMillis,burst,failed,compilerShare,donePerSecond\n");
+        for (Lifecycle run : runs) {
+            burstLine(csv, run, "first", run.first());
+            burstLine(csv, run, "after-failover", run.afterFailover());
+        }
+        return csv.toString();
+    }
+
+    private static void burstLine(StringBuilder csv, Lifecycle run, String name, Lifecycle.Burst burst) {
+        line(
+                csv,
+                run.system(),
+                run.workload(),
+                run.round(),
+                run.startSeconds(),
+                run.light().putMillis(),
+                run.light().getMillis(),
+                run.light().lockMillis(),
+                name,
+                burst.failed(),
+                burst.compilerShare(),
+                burst.completed().stream().map(String::valueOf).collect(Collectors.joining(" ")));
     }
 
     /** Appends a line. Nothing is quoted, because names are single words. An unknown number is an empty field. */

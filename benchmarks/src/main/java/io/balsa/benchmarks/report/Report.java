@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /** Writes {@code RESULTS.md}, and a directory {@code results/} next to it with the CSV files and plots. */
 public final class Report {
@@ -37,6 +38,7 @@ public final class Report {
         Files.writeString(files.resolve("runs.csv"), Csv.runs(results.runs()));
         Files.writeString(files.resolve("fail-over.csv"), Csv.outages(results.outages()));
         Files.writeString(files.resolve("cold-start.csv"), Csv.coldStarts(results.coldStarts()));
+        Files.writeString(files.resolve("lifecycle.csv"), Csv.lifecycles(results.lifecycles()));
         draw();
         for (Map.Entry<String, String> plot : plots.entrySet()) {
             Files.writeString(files.resolve(plot.getKey()), plot.getValue());
@@ -58,6 +60,7 @@ public final class Report {
         for (String workload : workloads()) {
             section(text, "Workload: " + workload, workload(workload));
         }
+        lifecycles().forEach((name, runs) -> section(text, "Workload: " + name, new LifecycleReport(runs).table()));
         section(text, "Latency at a fixed rate, measured from each operation's scheduled start", openLoop());
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
@@ -74,6 +77,11 @@ public final class Report {
         if (!table.isEmpty()) {
             text.append("\n## ").append(title).append("\n\n").append(table);
         }
+    }
+
+    private Map<String, List<Lifecycle>> lifecycles() {
+        return results.lifecycles().stream()
+                .collect(Collectors.groupingBy(Lifecycle::workload, LinkedHashMap::new, Collectors.toList()));
     }
 
     private List<String> workloads() {
@@ -204,6 +212,7 @@ public final class Report {
         put("puts-p99.svg", tail);
         put("puts-cpu.svg", cpu);
         put("growth.svg", growth);
+        lifecycles().forEach((name, runs) -> put(name + ".svg", new LifecycleReport(runs).plot()));
     }
 
     private long mostUsualKeys() {

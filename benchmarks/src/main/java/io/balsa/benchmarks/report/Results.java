@@ -11,6 +11,7 @@ public final class Results {
     private final List<Run> runs = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
     private final List<ColdStart> coldStarts = new ArrayList<>();
+    private final List<Lifecycle> lifecycles = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
 
@@ -24,6 +25,10 @@ public final class Results {
 
     public void add(ColdStart coldStart) {
         coldStarts.add(coldStart);
+    }
+
+    public void add(Lifecycle lifecycle) {
+        lifecycles.add(lifecycle);
     }
 
     /** Adds a note for the report's reader, such as a skipped system. */
@@ -53,6 +58,10 @@ public final class Results {
 
     public List<ColdStart> coldStarts() {
         return List.copyOf(coldStarts);
+    }
+
+    public List<Lifecycle> lifecycles() {
+        return List.copyOf(lifecycles);
     }
 
     public List<String> notes() {

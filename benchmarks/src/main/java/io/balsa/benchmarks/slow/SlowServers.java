@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
@@ -149,7 +150,7 @@ public final class SlowServers implements Callable<Integer> {
         };
         StoreClient.Factory clients = switch (system) {
             case BALSA -> BalsaStoreClient::new;
-            case ETCD -> EtcdStoreClient::new;
+            case ETCD -> EtcdStoreClient.at(Address::clientUrl);
             case ZOOKEEPER -> ZooKeeperStoreClient::new;
         };
         String setup = (servers.version() + " " + servers.options(Tuning.DEFAULT)).strip() + "; " + machine;

@@ -1,0 +1,176 @@
+package io.balsa.benchmarks;
+
+import io.balsa.benchmarks.cluster.Cluster;
+import io.balsa.benchmarks.cluster.Usage;
+import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.light.LightLoad;
+import io.balsa.benchmarks.light.Sample;
+import io.balsa.benchmarks.light.StoreClient;
+import io.balsa.benchmarks.load.Acks;
+import io.balsa.benchmarks.load.Driver;
+import io.balsa.benchmarks.load.DriverLoad;
+import io.balsa.benchmarks.load.Kind;
+import io.balsa.benchmarks.load.Load;
+import io.balsa.benchmarks.load.LoadResult;
+import io.balsa.benchmarks.load.Preload;
+import io.balsa.benchmarks.load.Values;
+import io.balsa.benchmarks.load.Window;
+import io.balsa.benchmarks.load.Workload;
+import io.balsa.benchmarks.report.Lifecycle;
+import io.balsa.benchmarks.report.Spread;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+
+/** Takes one new cluster through a light load, a burst, the loss of its leader, and the same burst on the successor. */
+final class LifecycleRun {
+    private static final int LIGHT_CLIENTS = 3;
+    private static final Duration LOCK_TTL = Duration.ofSeconds(15);
+    private static final long LOCK_PAUSE_MILLIS = 100;
+    private static final Duration READY_MAX = Duration.ofMinutes(1);
+
+    /** Preloading more keys would be a burst of its own, and would warm up the servers. */
+    private static final long KEYS_MAX = 1_000;
+
+    private final Settings settings;
+    private final MeasuredSystem system;
+    private final Cluster cluster;
+    private final Load load;
+
+    LifecycleRun(Settings settings, MeasuredSystem system, Cluster cluster, Workload burst) {
+        this.settings = settings;
+        this.system = system;
+        this.cluster = cluster;
+        this.load = new Load(
+                burst,
+                settings.mostClients(),
+                Math.min(KEYS_MAX, settings.keys()),
+                Duration.ZERO,
+                settings.measured(),
+                Settings.OPERATION_TIMEOUT);
+    }
+
+    /** Runs each kind of call often enough for this JVM to compile it. The cluster cannot be measured afterwards. */
+    void warmUpGenerator(StoreClient.Factory lightClients) throws Exception {
+        prepare();
+        try (StoreClient client = lightClients.create(cluster.addresses(), "warm-up", LOCK_TTL)) {
+            client.start();
+            long begin = System.nanoTime();
+            while (System.nanoTime() - begin < settings.warmUp().toNanos()) {
+                StoreClient.await(client.put());
+                StoreClient.await(client.get());
+                client.lockAndUnlock();
+            }
+        }
+        var unused = burst();
+    }
+
+    Lifecycle run(String name, int round, StoreClient.Factory lightClients, Duration lightDuration) throws Exception {
+        prepare();
+        Lifecycle.Light light = light(lightClients, (int) lightDuration.toSeconds());
+        Lifecycle.Burst first = burst();
+        cluster.kill(cluster.awaitLeader());
+        awaitServing(cluster.awaitLeader());
+        return new Lifecycle(system.name(), name, round, cluster.coldStart().toNanos() / 1e9, light, first, burst());
+    }
+
+    private void prepare() throws IOException, InterruptedException {
+        for (int member = 0; member < cluster.addresses().size(); member++) {
+            awaitServing(member);
+        }
+        try (Driver driver = openDriver()) {
+            if (!load.workload().kinds().stream().allMatch(driver::supports)) {
+                throw new IOException(
+                        "it does not support the workload " + load.workload().name());
+            }
+            Preload.run(driver, Kind.PUT, load.clients(), 0, load.keys(), READY_MAX.toSeconds());
+        }
+    }
+
+    private void awaitServing(int member) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        while (!cluster.serves(member)) {
+            if (System.nanoTime() - begin > READY_MAX.toNanos()) {
+                throw new IOException(cluster.addresses().get(member).id() + " accepts no writes");
+            }
+            Thread.sleep(10);
+        }
+    }
+
+    private Lifecycle.Light light(StoreClient.Factory factory, int seconds) throws Exception {
+        List<StoreClient> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < LIGHT_CLIENTS; i++) {
+                clients.add(factory.create(cluster.addresses(), "client-" + i, LOCK_TTL));
+                clients.get(i).start();
+            }
+            return measure(clients, seconds);
+        } finally {
+            clients.forEach(StoreClient::close);
+        }
+    }
+
+    private static Lifecycle.Light measure(List<StoreClient> clients, int seconds) throws Exception {
+        try (LightLoad light = new LightLoad(clients)) {
+            List<Double> locks = new ArrayList<>();
+            do {
+                double begin = light.seconds();
+                clients.get(locks.size() % clients.size()).lockAndUnlock();
+                locks.add((light.seconds() - begin) * 1e3);
+                Thread.sleep(LOCK_PAUSE_MILLIS);
+            } while (light.seconds() < seconds);
+            List<Sample> samples = light.await(0, seconds);
+            List<Double> puts = millis(samples, Sample.Series.PUT);
+            List<Double> gets = millis(samples, Sample.Series.GET);
+            return new Lifecycle.Light(
+                    seconds,
+                    (puts.size() + gets.size() + locks.size()) / (double) seconds,
+                    Spread.of(puts).median(),
+                    Spread.of(gets).median(),
+                    Spread.of(locks).median());
+        }
+    }
+
+    private static List<Double> millis(List<Sample> samples, Sample.Series series) {
+        return samples.stream()
+                .filter(sample -> sample.series() == series)
+                .map(Sample::effectiveMillis)
+                .toList();
+    }
+
+    private Lifecycle.Burst burst() throws IOException, InterruptedException {
+        AtomicLongArray completed = new AtomicLongArray((int) load.measured().toSeconds());
+        try (Driver driver = openDriver()) {
+            driver.prepare(load);
+            Usage before = cluster.usage();
+            double compilerBefore = cluster.compilerSeconds();
+            long begin = System.nanoTime();
+            Acks counter = (client, nanos) -> {
+                long second = TimeUnit.NANOSECONDS.toSeconds(nanos - begin);
+                if (second < completed.length()) {
+                    completed.incrementAndGet((int) second);
+                }
+            };
+            LoadResult result = new DriverLoad(driver, load, 0, counter).run(Window.IGNORED);
+            return new Lifecycle.Burst(
+                    IntStream.range(0, completed.length())
+                            .mapToObj(completed::get)
+                            .toList(),
+                    result.failed(),
+                    (cluster.compilerSeconds() - compilerBefore)
+                            / cluster.usage().since(before).cpuSeconds());
+        }
+    }
+
+    private Driver openDriver() throws IOException, InterruptedException {
+        return system.driver()
+                .open(
+                        DriverKind.Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
+                        load.clients(),
+                        new Values(load.workload().valueBytesOr(settings.valueBytes())));
+    }
+}

@@ -1,0 +1,31 @@
+package io.balsa.benchmarks.report;
+
+import java.util.List;
+
+/** The measurements of one cluster from its start, through a light load and a burst, to a burst on a new leader. */
+public record Lifecycle(
+        String system, String workload, int round, double startSeconds, Light light, Burst first, Burst afterFailover) {
+    /**
+     * @param seconds the duration
+     * @param putMillis the median latency of a put; likewise for a get, and for acquiring and releasing a lock
+     */
+    public record Light(int seconds, double perSecond, double putMillis, double getMillis, double lockMillis) {}
+
+    /**
+     * @param completed the operations that succeeded in each second
+     * @param compilerShare the JIT compilers' share of the servers' CPU time
+     */
+    public record Burst(List<Long> completed, long failed, double compilerShare) {
+        static final int WINDOW_SECONDS = 10;
+
+        /** Returns the rate in the ten seconds from {@code second} on, or NaN if the burst had ended by then. */
+        public double perSecondFrom(int second) {
+            return completed.stream()
+                    .skip(Math.max(0, second))
+                    .limit(WINDOW_SECONDS)
+                    .mapToLong(Long::longValue)
+                    .average()
+                    .orElse(Double.NaN);
+        }
+    }
+}

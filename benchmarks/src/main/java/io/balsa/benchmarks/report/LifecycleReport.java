@@ -1,0 +1,92 @@
+package io.balsa.benchmarks.report;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The table and the chart of one lifecycle workload. */
+final class LifecycleReport {
+    private static final int LATER_SECOND = 20;
+
+    private final Map<String, List<Lifecycle>> bySystem;
+
+    LifecycleReport(List<Lifecycle> runs) {
+        bySystem = runs.stream()
+                .collect(Collectors.groupingBy(Lifecycle::system, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    Markdown table() {
+        Markdown table = Markdown.table(cells("", bySystem.keySet().stream()));
+        row(table, "Start to first write, s", Lifecycle::startSeconds);
+        row(table, "Light load: put, median ms", run -> run.light().putMillis());
+        row(table, "Light load: get, median ms", run -> run.light().getMillis());
+        row(table, "Light load: lock and unlock, median ms", run -> run.light().lockMillis());
+        burstRows(table, "Burst", Lifecycle::first);
+        burstRows(table, "Burst after failover", Lifecycle::afterFailover);
+        return table;
+    }
+
+    private void burstRows(Markdown table, String name, Function<Lifecycle, Lifecycle.Burst> burst) {
+        int lastWindow = burst.apply(bySystem.values().iterator().next().get(0))
+                        .completed()
+                        .size()
+                - Lifecycle.Burst.WINDOW_SECONDS;
+        IntStream.of(0, Math.min(LATER_SECOND, lastWindow), lastWindow)
+                .filter(second -> second >= 0)
+                .distinct()
+                .forEach(second -> row(
+                        table,
+                        name + ": ops/s from " + second + " s",
+                        run -> burst.apply(run).perSecondFrom(second)));
+        row(table, name + ": failed", run -> burst.apply(run).failed());
+        row(
+                table,
+                name + ": compilation, % of CPU",
+                run -> 100 * burst.apply(run).compilerShare());
+    }
+
+    private void row(Markdown table, String name, ToDoubleFunction<Lifecycle> figure) {
+        table.row(cells(name, bySystem.values().stream().map(runs -> Markdown.spread(spread(runs, figure)))));
+    }
+
+    private static String[] cells(String first, Stream<String> others) {
+        return Stream.concat(Stream.of(first), others).toArray(String[]::new);
+    }
+
+    /** Draws the phases end to end. The start and the failover take no space, so that the systems' curves align. */
+    Plot plot() {
+        Lifecycle any = bySystem.values().iterator().next().get(0);
+        int killedAt = any.light().seconds() + any.first().completed().size();
+        Plot plot = Plot.overTime(
+                "A light load, a burst, and the same burst on a new leader",
+                "seconds of load; the leader is killed at " + killedAt,
+                "operations/s");
+        bySystem.forEach((system, runs) -> IntStream.range(0, timeline(any).size())
+                .forEach(second -> {
+                    double median =
+                            spread(runs, run -> timeline(run).get(second)).median();
+                    plot.add(system, second + 1, Spread.of(List.of(Math.max(1, median))));
+                }));
+        return plot;
+    }
+
+    private static List<Double> timeline(Lifecycle run) {
+        List<Double> rates = new ArrayList<>(
+                Collections.nCopies(run.light().seconds(), run.light().perSecond()));
+        Stream.of(run.first(), run.afterFailover())
+                .flatMap(burst -> burst.completed().stream())
+                .forEach(count -> rates.add(count.doubleValue()));
+        return rates;
+    }
+
+    private static Spread spread(List<Lifecycle> runs, ToDoubleFunction<Lifecycle> figure) {
+        return Spread.of(runs.stream().map(figure::applyAsDouble).toList());
+    }
+}
