@@ -32,13 +32,10 @@ need_etcd() {
   local home=${ETCD_HOME:-$PWD/target/ci/tools/etcd-$ETCD_VERSION}
   ETCD=$home/etcd
   ETCDCTL=$home/etcdctl
-  {
-    flock 9
-    if [[ ! -x $ETCD ]]; then
-      echo "installing etcd $ETCD_VERSION"
-      retry download_etcd "$home" || fail "cannot download etcd from Debian $ETCD_DEBIAN_SUITE"
-    fi
-  } 9>"$CI_RESULTS/etcd.lock"
+  if [[ ! -x $ETCD ]]; then
+    echo "installing etcd $ETCD_VERSION"
+    retry download_etcd "$home" || fail "cannot download etcd from Debian $ETCD_DEBIAN_SUITE"
+  fi
   [[ $("$ETCD" --version) =~ ^'etcd Version: 3.5.'([0-9]+) && ${BASH_REMATCH[1]} -ge ${ETCD_VERSION##*.} ]] ||
     fail "$ETCD is not version $ETCD_VERSION or a later 3.5"
 }

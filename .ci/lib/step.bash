@@ -13,8 +13,8 @@ PATH=$PATH:/usr/sbin:/sbin
 # For short-lived JVMs, in which the optimizing compiler costs more CPU time than it saves.
 SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
-# Without this, Maven recompiles a module that depends on another module's classes, and deletes classes that the other lane uses.
-REUSE_BUILD=(-Dmaven.compiler.useIncrementalCompilation=false)
+# Each tree gives the randomized tests new inputs, which a repeated run reproduces.
+SEED=$((16#${CI_TREE:0:12}))
 
 trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
 
@@ -28,18 +28,17 @@ skip() { echo "SKIPPED: $*"; }
 # retry COMMAND...: for downloads only, never for tests.
 retry() { "$@" || { sleep 5 && "$@"; } || { sleep 30 && "$@"; }; }
 
-# Installs Debian packages without starting their services. The lock serializes the two lanes.
+# Installs Debian packages without starting their services.
 apt_install() (
   policy=/usr/sbin/policy-rc.d
-  flock 9
   if [[ ! -e $policy ]]; then
     trap 'rm -f "$policy"' EXIT
     printf '#!/bin/sh\nexit 101\n' >"$policy"
     chmod +x "$policy"
   fi
   [[ -e $CI_RESULTS/apt-updated ]] || apt-get update -qq || exit
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" 9>&- && touch "$CI_RESULTS/apt-updated"
-) 9>"$CI_RESULTS/apt.lock"
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" && touch "$CI_RESULTS/apt-updated"
+)
 
 # need COMMAND [PACKAGE...]: installs the Debian packages (default: COMMAND) if the command is missing.
 need() {
@@ -102,48 +101,21 @@ need_dashboard_tools() {
   fi
 }
 
-# need_build MODULE OUTPUT [SOURCE...]: builds the module if its output is missing or older than a source file.
+# Builds all modules, once per tree.
 need_build() {
-  [[ ! -e $2 || -n $(find pom.xml kv-{client,server,server/etcd-proto}/{pom.xml,src/main} "${@:3}" -type f -newer "$2" -print -quit) ]] || return 0
-  echo "building $1"
-  mvn -B -q -DskipTests -pl "$1" -am package || fail "cannot build $1"
-  touch -c "$2"
-}
-
-need_server() {
   need curl
-  need_build kv-server "$JAR"
+  [[ $(cat target/ci/built 2>/dev/null) != "$CI_TREE" || ! -e $JAR ]] || return 0
+  echo "building"
+  rm -f target/ci/built
+  mvn -B -q -DskipTests package || fail "cannot build"
+  record_build
 }
 
-need_packages() {
-  local sources
-  mapfile -t sources < <(git ls-files deploy docs README.md CHANGELOG.md)
-  need_build deploy/package deploy/package/target/balsa.deb "${sources[@]}"
-}
+record_build() { echo "$CI_TREE" >target/ci/built; }
 
-# library_jar MODULE ARTIFACT
-library_jar() { echo "$1/target/$2-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml).jar"; }
-
-need_embedding_jars() {
-  need_build kv-server/embedded "$(library_jar kv-server/embedded balsa-embedded)" kv-server/embedded/{pom.xml,src/main}
-  need_build kv-client/spring-boot "$(library_jar kv-client/spring-boot balsa-spring-boot-starter)" \
-    kv-client/{spring-boot,telemetry}/{pom.xml,src/main} kv-server/junit/{pom.xml,src/main}
-}
-
-# Maven does not rewrite an unchanged jar. Without this, need_embedding_jars could start a build in a lane.
-mark_embedding_jars_built() { touch -c {kv-server/embedded,kv-client/spring-boot}/target/*.jar; }
-
-# The test launchers rebuild the jar if a source is newer than these files, which Maven does not always rewrite. That must not
-# happen while the other lane uses the jar.
-mark_harness_built() {
-  touch -c jepsen/target/lib kv-server/target/test-classes/io/balsa/{faults/Faults,compatibility/Compatibility}.class
-}
-
-# Builds the Jepsen suite and the fault tests in advance: Maven cannot download anything in a network namespace.
 need_harness() {
   need_fault_tools
-  need_build jepsen jepsen/target/lib jepsen/pom.xml kv-server/src
-  mark_harness_built
+  need_build
 }
 
 # Reports a skip and returns 1 if JDK 25 is missing.
@@ -172,6 +144,12 @@ maven() {
   ((${#reports[@]} > 0)) || fail "no test ran in: mvn -B $*"
 }
 
+# maven_on_build ARGUMENT...: the same with the existing classes, which Maven would otherwise recompile.
+maven_on_build() {
+  need_build
+  maven -Dmaven.compiler.useIncrementalCompilation=false "$@"
+}
+
 # maven_tests CLASSES ARGUMENT...: runs the selected test classes, whatever their tier.
 # CLASSES is None to run no unit tests. Maven would silently ignore a pattern whose classes were renamed or moved.
 maven_tests() {
@@ -180,5 +158,5 @@ maven_tests() {
   for pattern in "${patterns[@]}"; do
     [[ $pattern == None || -n $(git ls-files ":(glob)**/${pattern#!}.java") ]] || fail "no test class matches $pattern"
   done
-  maven "${REUSE_BUILD[@]}" -Pfull -Dsurefire.failIfNoSpecifiedTests=false -Dtest="$1" "${@:2}"
+  maven_on_build -Pfull -Dsurefire.failIfNoSpecifiedTests=false -Dtest="$1" "${@:2}"
 }

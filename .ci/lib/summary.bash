@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Prints the summary of a run. Sourced by runner.bash.
+# shellcheck disable=SC2154 # runner.bash sets the variables.
 
 # plain_log STEP: prints the log without the color codes that Maven emits even in batch mode.
 plain_log() { sed 's/\x1b\[[0-9;]*m//g' "$CI_RESULTS/$1.log"; }
@@ -21,21 +22,25 @@ print_maven_results() {
   done
 }
 
-# Adds the steps that did not pass to the caller's `failed`.
-print_times() {
-  local name code seconds outcome
-  printf '\n== Time per step\n'
-  for name; do
-    outcome=interrupted seconds=-
-    if [[ -f $CI_RESULTS/$name.result ]]; then
-      read -r code seconds <"$CI_RESULTS/$name.result"
-      outcome=passed
-      ((code == 0)) || outcome="FAILED with exit code $code"
-    fi
-    [[ $outcome == passed ]] || failed+=("$name")
-    printf '%7s s  %-20s %s\n' "$seconds" "$name" "$outcome"
+# last_result STEP: prints the outcome and duration of its latest run on this tree.
+last_result() { awk -v step="$1" 'BEGIN { last = "not-run 0" } $1 == step { last = $2 " " $3 } END { print last }' "$ledger"; }
+
+print_results() {
+  local group name outcome seconds total
+  printf '\n== Results for the tree %s\n' "${CI_TREE:0:12}"
+  for group in "${groups[@]}"; do
+    total=
+    for name in ${steps_of[$group]}; do
+      [[ " ${planned[*]} " == *" $name "* ]] || continue
+      read -r outcome seconds < <(last_result "$name")
+      [[ $outcome == not-run || " ${started[*]} " == *" $name "* ]] || outcome+=" earlier"
+      printf '%7s s    %-20s %s\n' "$seconds" "$name" "$outcome"
+      total=$((total + seconds))
+    done
+    [[ -z $total ]] || printf '%7s s  group %s\n' "$total" "$group"
   done
-  [[ ! -f $CI_RESULTS/not-run ]] || echo "Not run: $(xargs <"$CI_RESULTS/not-run")"
+  # A step that fails and then passes on the same tree is flaky, which must not go unnoticed.
+  awk -v run="${CI_RESULTS##*/}" '$2 == "FAILED" && !index($4, run) { print "Failed earlier on this tree: " $1 "; see " $4 }' "$ledger"
 }
 
 # allowed_because "STEP: MESSAGE": prints the allowlist's reason, or fails if the skip is not listed.
@@ -51,33 +56,28 @@ allowed_because() {
   return 1
 }
 
-# Adds the unlisted skips to the caller's `causes`.
-print_skips() {
-  local name skip reason found=
-  printf '\n== Skips\n'
-  for name; do
-    while IFS= read -r skip; do
-      found=yes
-      if reason=$(allowed_because "$skip"); then
-        printf '%s\n    allowed: %s\n' "$skip" "$reason"
-      else
-        printf '%s\n    NOT ALLOWED\n' "$skip"
-        causes+=("skip not in .ci/allowed-skips: $skip")
-      fi
-    done < <(plain_log "$name" | sed -n "s/^SKIPPED: /$name: /p" | sort -u)
-  done
-  [[ -n $found ]] || echo "none"
+# check_skips STEP: records its allowed skips for the summary, and fails on any other.
+check_skips() {
+  local skip reason code=0
+  while IFS= read -r skip; do
+    if reason=$(allowed_because "$skip"); then
+      printf '%s\n    allowed: %s\n' "$skip" "$reason" >>"$CI_RESULTS/skips"
+    else
+      echo "FAILED: skip not in .ci/allowed-skips: $skip"
+      code=1
+    fi
+  done < <(plain_log "$1" | sed -n "s/^SKIPPED: /$1: /p" | sort -u)
+  return "$code"
 }
 
 # summarize RUNNER_EXIT_CODE: fails if the run failed. The causes come last.
 summarize() {
-  local name started cause failed=() causes=()
-  mapfile -t started <"$CI_RESULTS/started"
+  local name cause causes=()
   (($1 == 0)) || causes+=("the run was interrupted (exit code $1)")
   print_slowest_classes
   print_maven_results "${started[@]}"
-  print_times "${started[@]}"
-  print_skips "${started[@]}"
+  print_results
+  [[ ! -e $CI_RESULTS/skips ]] || printf '\n== Skips\n%s\n' "$(<"$CI_RESULTS/skips")"
   for name in "${failed[@]}"; do
     printf '\n== End of %s\n' "${CI_RESULTS#"$PWD"/}/$name.log"
     plain_log "$name" | tail -n 40
