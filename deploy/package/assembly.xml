@@ -64,7 +64,7 @@
       <directory>${root}/deploy/examples</directory>
       <outputDirectory>share/examples</outputDirectory>
       <excludes>
-        <exclude>embedded/target/**</exclude>
+        <exclude>*/target/**</exclude>
       </excludes>
     </fileSet>
     <fileSet>

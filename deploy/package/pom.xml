@@ -210,7 +210,7 @@
                 <data>
                   <src>${root}/deploy/examples</src>
                   <type>directory</type>
-                  <excludes>redis-failover/lead,redis-failover/node,embedded/target/**</excludes>
+                  <excludes>redis-failover/lead,redis-failover/node,*/target/**</excludes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/balsa/examples</prefix>
