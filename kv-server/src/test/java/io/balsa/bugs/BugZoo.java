@@ -109,7 +109,8 @@ public final class BugZoo {
                                 "2",
                                 "CommittedIsOnAMajority",
                                 "Check",
-                                "EqualServers")
+                                "EqualServers",
+                                "NoFalseLogLoss")
                         .by(
                                 "raft/Progress.java",
                                 "        nextIndex = lastIndex + 1;",
