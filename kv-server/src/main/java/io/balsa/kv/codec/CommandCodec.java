@@ -415,9 +415,9 @@ public final class CommandCodec {
             throw new MalformedCommandException(
                     "invalid value length " + length + "; only " + in.remaining() + " bytes remain");
         }
-        ByteBuffer value = in.slice(in.position(), length).asReadOnlyBuffer();
+        ByteBuffer value = in.slice(in.position(), length);
         in.position(in.position() + length);
-        return value;
+        return value.isReadOnly() ? value : value.asReadOnlyBuffer();
     }
 
     private static IdempotencyKey readId(ByteBuffer in) throws MalformedCommandException {

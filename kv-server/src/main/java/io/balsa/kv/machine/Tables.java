@@ -7,7 +7,10 @@ import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.codec.CommandCodec;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -117,6 +120,9 @@ public final class Tables {
     private static final int VALUE_AT = 24;
     private static final int LEASE_AT = 24;
 
+    /** Unlike a wrapping buffer, this needs no allocation, whatever the JIT compiler inlines. */
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private Tables() {}
 
     static byte[] keyRecord(Key key) {
@@ -141,14 +147,13 @@ public final class Tables {
     /** Encodes a key's metadata and value; {@code lease} is 0 for none. */
     static byte[] keyValueRecord(long createRevision, long modRevision, long version, long lease, ByteBuffer value) {
         byte[] bytes = new byte[(lease == 0 ? VALUE_AT : VALUE_AT + 8) + value.remaining()];
-        ByteBuffer record = ByteBuffer.wrap(bytes)
-                .putLong(lease == 0 ? createRevision : createRevision | IS_LEASED)
-                .putLong(modRevision)
-                .putLong(version);
+        LONGS.set(bytes, CREATE_REVISION_AT, lease == 0 ? createRevision : createRevision | IS_LEASED);
+        LONGS.set(bytes, MOD_REVISION_AT, modRevision);
+        LONGS.set(bytes, VERSION_AT, version);
         if (lease != 0) {
-            record.putLong(lease);
+            LONGS.set(bytes, LEASE_AT, lease);
         }
-        record.put(value.duplicate());
+        value.get(value.position(), bytes, bytes.length - value.remaining(), value.remaining());
         return bytes;
     }
 
@@ -355,15 +360,15 @@ public final class Tables {
     }
 
     static byte[] numbers(long... numbers) {
-        ByteBuffer bytes = ByteBuffer.allocate(8 * numbers.length);
-        for (long number : numbers) {
-            bytes.putLong(number);
+        byte[] bytes = new byte[8 * numbers.length];
+        for (int i = 0; i < numbers.length; i++) {
+            LONGS.set(bytes, 8 * i, numbers[i]);
         }
-        return bytes.array();
+        return bytes;
     }
 
     static long number(byte[] bytes, int at) {
-        return ByteBuffer.wrap(bytes).getLong(at);
+        return (long) LONGS.get(bytes, at);
     }
 
     private static byte[] prefixed(byte table, byte[] bytes, int length) {

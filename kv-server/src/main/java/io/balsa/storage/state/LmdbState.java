@@ -186,8 +186,7 @@ public final class LmdbState implements State, AutoCloseable {
         checkOpen();
         Check.that(
                 key.length > 0 && key.length <= KEY_BYTES_MAX,
-                "a key must be 1 to %d bytes, got %d",
-                KEY_BYTES_MAX,
+                "a key must be 1 to " + KEY_BYTES_MAX + " bytes, got %d",
                 key.length);
         Check.that(!disk.isBeingRead(), "the state must not be changed while it is scanned");
         boolean mayBuffer = value.length >= WriteBuffer.VALUE_BYTES_MIN && mayUseBuffer && !active.contains(key);
