@@ -21,6 +21,9 @@ final class RangePages {
     private static final int PAGE_KEYS = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
 
+    /** Holds the 500 objects of a typical page of a Kubernetes list. */
+    private static final int LARGE_PAGE_BYTES = 3 << 20;
+
     final RangeRead read;
     final Call<RangeResponse> call;
 
@@ -113,9 +116,19 @@ final class RangePages {
      * keys.
      */
     Query page(byte @Nullable [] after, long wanted) {
+        return page(after, wanted, PAGE_BYTES);
+    }
+
+    /** Returns the query for a larger first page. It saves reads, each of which would wait behind the queued writes. */
+    Query largeFirstPage(long wanted) {
+        return page(null, wanted, LARGE_PAGE_BYTES);
+    }
+
+    private Query page(byte @Nullable [] after, long wanted, int bytesMax) {
+
         int keys = isInScanOrder() && !isFiltered() ? (int) Math.min(wanted, PAGE_KEYS) : PAGE_KEYS;
         boolean keysOnly = read.content() == RangeRead.Content.KEYS && read.order() != RangeRead.Order.VALUE;
-        return new Query.Page(read.range(), after, keys, PAGE_BYTES, keysOnly, isReversed(), null, 0);
+        return new Query.Page(read.range(), after, keys, bytesMax, keysOnly, isReversed(), null, 0);
     }
 
     /** Returns the keys of a page that pass the request's filters. */

@@ -98,7 +98,11 @@ final class RangeScan {
     }
 
     private void scan(Consistency consistency) {
-        pages.first(pages.page(null, limit), consistency, this::onPage);
+        // A burst of new reads keeps to small pages, because most of them will drop their first page and wait.
+        boolean continuesList = !hasWaited
+                && !budgets.memory().isScarce()
+                && counts.containsKey(new Counted(read.range(), read.revision()));
+        pages.first(continuesList ? pages.largeFirstPage(limit) : pages.page(null, limit), consistency, this::onPage);
     }
 
     private void startAgain() {
