@@ -2,7 +2,6 @@ package io.balsa.cli.transfer;
 
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,10 @@ final class EtcdFormat {
     }
 
     private void readHeader() throws IOException {
-        in.expect(JsonToken.START_OBJECT, "an object in \"header\"");
+        if (!in.isAt(JsonToken.START_OBJECT)) {
+            in.skipValue();
+            return;
+        }
         for (String name = in.nextField(); name != null; name = in.nextField()) {
             if (name.equals("revision")) {
                 readRevision();
@@ -90,11 +92,11 @@ final class EtcdFormat {
     }
 
     private void readRevision() throws IOException {
-        BigInteger found = new BigInteger(in.integer());
-        if (found.signum() < 0 || found.compareTo(BigInteger.valueOf(RevisionFloor.ETCD_REVISION_MAX)) > 0) {
+        double found = in.numberOrZero(); // Exact, because the limit is below 2^53.
+        if (found < 0 || found > (double) RevisionFloor.ETCD_REVISION_MAX) {
             throw in.invalid("a revision must be from 0 to " + RevisionFloor.ETCD_REVISION_MAX);
         }
-        revision = Math.max(revision, found.longValue());
+        revision = Math.max(revision, (long) found);
     }
 
     private void readEntry() throws IOException {

@@ -8,7 +8,6 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.NotAppliedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,8 +32,9 @@ import picocli.CommandLine.ParentCommand;
             "Reads the output of 'balsa export', 'etcdctl get -w json' or 'consul kv export'. Nothing is written if"
                     + " the file is invalid, or if a key already has a different value. An import is not atomic;"
                     + " after an interruption, run it again.",
-            "With the URL of a running etcd, it also copies leases, users and roles, and then compares both sides. Every"
-                    + " import from etcd raises Balsa's revision above etcd's, and discards older history."
+            "With the URL of a running etcd, it also copies leases, users and roles, and then compares both sides. It"
+                    + " raises Balsa's revision above etcd's, and discards older history. A file from etcd raises the"
+                    + " revision if permitted."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -70,9 +70,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(names = "--skip-existing", description = "Keep existing keys that have a different value.")
     private boolean skipExisting;
 
-    @Option(
-            names = "--keep-revision",
-            description = "For a file from etcd: neither raise Balsa's revision nor discard its history.")
+    @Option(names = "--keep-revision", description = "For a file from etcd: do not raise Balsa's revision.")
     private boolean keepRevision;
 
     @Mixin
@@ -157,7 +155,7 @@ public final class ImportCommand extends ClientCommand {
             return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
         }
         if (file.etcdRevision() > 0 && !keepRevision) {
-            raiseRevision(new RevisionFloor(file.etcdRevision()), client);
+            warn(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
         }
         if (dryRun) {
             return ExitCodes.OK;
@@ -175,20 +173,6 @@ public final class ImportCommand extends ClientCommand {
         return hasConflicts(result)
                 ? conflict(result, ", written by another client during the import; all other keys were imported")
                 : ExitCodes.OK;
-    }
-
-    private void raiseRevision(RevisionFloor floor, BalsaClient client) throws IOException {
-        if (!dryRun) {
-            try {
-                floor.apply(client);
-            } catch (NotAppliedException rejected) {
-                throw new IOException(
-                        rejected.getMessage()
-                                + "; no key was written; to import without raising the revision above etcd's, use --keep-revision",
-                        rejected);
-            }
-        }
-        warn(floor.describe(dryRun));
     }
 
     private boolean hasConflicts(Pass pass) {

@@ -93,6 +93,13 @@ final class JsonInput {
         return text;
     }
 
+    /** Returns a number in any notation, even if it is quoted. Skips any other value, and returns 0 for it. */
+    double numberOrZero() throws IOException {
+        String text = json.getText();
+        skipValue();
+        return text.matches("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?") ? Double.parseDouble(text) : 0;
+    }
+
     boolean isNonZero() throws IOException {
         return !isAt(JsonToken.VALUE_NULL) && !integer().equals("0");
     }

@@ -1,7 +1,12 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.Consistency;
+import io.balsa.client.HistoryStatus;
+import io.balsa.client.NotAppliedException;
 import io.balsa.kv.HistoryCommand;
+import java.util.Set;
 
 /** Puts Balsa's revisions above etcd's, so that fencing tokens rise and watches from etcd's revisions are canceled. */
 record RevisionFloor(long etcdRevision) {
@@ -9,6 +14,9 @@ record RevisionFloor(long etcdRevision) {
     static final long GAP = 1_000_000_000;
 
     static final long ETCD_REVISION_MAX = HistoryCommand.Advance.REVISION_MAX - GAP;
+
+    /** The error codes for a missing permission, and for servers of an older release. */
+    private static final Set<String> UNAVAILABLE = Set.of("forbidden", "not_found", "not_known_to_all");
 
     long revision() {
         return etcdRevision + GAP;
@@ -21,8 +29,43 @@ record RevisionFloor(long etcdRevision) {
         }
     }
 
+    /**
+     * Like {@link #apply}, but keeps the history of a cluster that is in use, and tolerates one whose revision cannot be
+     * raised. Scripts for release 0.2.0 import dumps into both.
+     *
+     * @return a description of the result
+     */
+    String applyForDump(BalsaClient client, boolean dryRun) {
+        if (dryRun) {
+            return describeRevisions(true) + ", if your permissions and the servers' release allow it";
+        }
+        try {
+            HistoryStatus history = client.history().status(CallOption.consistency(Consistency.LINEARIZABLE));
+            // Opening the etcd port takes revision 1.
+            if (history.enabled() && history.revision() > 1 && history.oldest() < revision()) {
+                client.history().advance(revision());
+                return describeRevisions(false)
+                        + "; history is kept, so if etcd's clients will resume their watches here,"
+                        + " compact it to that revision";
+            }
+            apply(client);
+            return describe(false);
+        } catch (NotAppliedException rejected) {
+            if (!UNAVAILABLE.contains(rejected.code())) {
+                throw rejected;
+            }
+            return "warning: cannot raise the revision above etcd's (" + rejected.code()
+                    + "), which needs the permission"
+                    + " 'operate' and servers of 0.3.0 or later; restart every program that holds a revision from etcd";
+        }
+    }
+
     String describe(boolean dryRun) {
+        return describeRevisions(dryRun) + ", without any older history";
+    }
+
+    private String describeRevisions(boolean dryRun) {
         return "etcd's revision is " + etcdRevision + "; Balsa's revisions " + (dryRun ? "would " : "")
-                + "continue above " + revision() + ", without any older history";
+                + "continue above " + revision();
     }
 }

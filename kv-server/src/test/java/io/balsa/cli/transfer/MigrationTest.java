@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MigrationTest {
     private static final String[] REPAIR = {"--overwrite", "--delete-extra"};
+    private static final String DUMP =
+            "{\"header\":{\"revision\":5000000},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}]}";
 
     private static final class Side implements AutoCloseable {
         final int port = Ports.free();
@@ -280,18 +282,55 @@ final class MigrationTest {
     }
 
     @Test
-    void aDumpRaisesTheRevisionUnlessToldOtherwise() {
-        String dump = "{\"header\":{\"revision\":5000000},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}]}";
+    void aDumpRaisesTheRevisionOfANewClusterAndCompactsIt() {
         assertThat(target.revision()).isEqualTo(1);
-        assertThat(target.server.load(dump, "--dry-run").succeeded().err()).contains("would continue above 1005000000");
-        target.server.load(dump.replace("5000000", "9".repeat(20))).failed(2, "revision");
-        target.server.load(dump.replace("YQ", "Yg"), "--keep-revision").succeeded();
-        assertThat(target.revision()).isEqualTo(2);
+        for (String revision : List.of("5000000", "5000000.0", "5e+06", "\"5000000\"")) {
+            Result dryRun = target.server.load(DUMP.replace("5000000", revision), "--dry-run");
+            assertThat(dryRun.succeeded().err()).contains("would continue above 1005000000");
+        }
+        target.server.load(DUMP.replace("5000000", "9".repeat(20))).failed(2, "revision");
 
-        target.server.load(dump).succeeded();
+        target.server.load(DUMP).succeeded();
         assertThat(target.get("a").getCreateRevision()).isEqualTo(1_005_000_001);
         assertThat(target.etcd.failure(
                         Methods.RANGE, single("a").setRevision(5_000_001).build()))
                 .isEqualTo(Errors.COMPACTED);
+    }
+
+    @Test
+    void aDumpKeepsTheRevisionOnRequestOrIfItNamesNone() {
+        assertThat(target.revision()).isEqualTo(1);
+        target.server.load(DUMP, "--keep-revision").succeeded();
+        target.server.load(DUMP.replace("5000000", "null")).succeeded();
+        target.server.load(DUMP.replace("{\"revision\":5000000}", "null")).succeeded();
+        assertThat(target.get("a").getModRevision())
+                .isEqualTo(target.revision())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aDumpIntoAClusterInUseCanBeRolledBack() {
+        target.write("a", "before");
+        long before = target.revision();
+
+        assertThat(target.server.load(DUMP, "--overwrite").succeeded().err()).contains("history is kept");
+        assertThat(target.get("a").getModRevision()).isEqualTo(1_005_000_001);
+
+        target.server.balsa("rollback", "--prefix=a", "--to=" + before, "--yes").succeeded();
+        assertThat(target.get("a").getValue().toStringUtf8()).isEqualTo("before");
+    }
+
+    @Test
+    void aDumpNeedsOnlyPermissionsOnItsKeys(@TempDir Path secrets) throws IOException {
+        Path token = secrets.resolve("app.token");
+        target.server.client.access().putRole(Role.named("app").with("a", Right.READ, Right.WRITE));
+        target.server.client.access().putUser("app", List.of("app"));
+        target.server.balsa("token", "new", "app", "--write=" + token).succeeded();
+        target.server.client.access().enable();
+
+        Result result = target.server.load(DUMP, "--token-file=" + token).succeeded();
+
+        assertThat(result.out()).contains("1 created");
+        assertThat(result.err()).contains("warning: cannot raise the revision");
     }
 }
