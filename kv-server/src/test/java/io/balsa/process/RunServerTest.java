@@ -2,6 +2,7 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.PutResult;
@@ -30,6 +31,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RunServerTest {
     private static final Pattern SERVES = Pattern.compile("serves HTTP on [^ ]*:([0-9]+),");
     private static final Duration SERVES_MAX = Duration.ofMinutes(2);
+    private static final String PYTHON = "/usr/bin/python3";
+
+    /** Runs a command independently of the tests' own terminal, and of {@code nohup}. */
+    private static final String NEW_SESSION = """
+            import fcntl, os, signal, sys, termios
+            os.setsid()
+            signal.signal(signal.SIGHUP, signal.SIG_DFL)
+            if sys.argv[1] == "terminal":
+                controller, terminal = os.openpty()
+                os.set_inheritable(controller, True)
+                os.set_inheritable(terminal, True)
+                fcntl.ioctl(terminal, termios.TIOCSCTTY, 0)
+            os.execvp(sys.argv[2], sys.argv[2:])
+            """;
 
     private final KvHttp kv = new KvHttp();
     private final List<ServerProcess> started = new ArrayList<>();
@@ -74,20 +89,38 @@ final class RunServerTest {
 
     /** Systemd, for one, takes any other code for a failure. */
     @Test
-    void sighupIsIgnoredAndSigtermExitsWithZero() throws Exception {
+    void sigtermExitsWithZero() throws Exception {
         ServerProcess server = start("n1", directory.resolve("n1"), "--http", "127.0.0.1:0", "--raft", "127.0.0.1:0");
         awaitServing(server);
-        if (!inheritsIgnoredSighup()) {
-            server.signal("HUP");
-            await().atMost(SERVES_MAX).until(() -> server.logged().contains("ignored SIGHUP"));
-        }
         assertThat(server.terminate()).isZero();
         assertThat(server.logged()).contains("n1 has shut down");
     }
 
-    /** Returns whether the tests run under {@code nohup}, where a child JVM never sees the signal. */
-    private static boolean inheritsIgnoredSighup() throws IOException, InterruptedException {
-        return new ProcessBuilder("sh", "-c", "kill -HUP $$").start().waitFor() == 0;
+    @Tag("slow")
+    @Test
+    void sighupStopsOnlyAServerWithATerminal() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of(PYTHON)), "needs python3");
+        ServerProcess service = startInNewSession("service");
+        service.signal("HUP");
+        await().atMost(SERVES_MAX).until(() -> service.logged().contains("ignored SIGHUP"));
+        assertThat(service.terminate()).isZero();
+
+        ServerProcess interactive = startInNewSession("terminal");
+        interactive.signal("HUP");
+        assertThat(interactive.awaitExit()).isEqualTo(129);
+        assertThat(interactive.logged()).contains("has shut down");
+    }
+
+    private ServerProcess startInNewSession(String kind) throws IOException {
+        List<String> java = new ArrayList<>(List.of(PYTHON, "-c", NEW_SESSION, kind));
+        java.addAll(ServerProcess.java());
+        List<String> arguments =
+                List.of("--id=n1", "--data-dir=" + directory.resolve(kind), "--http=127.0.0.1:0", "--raft=127.0.0.1:0");
+        ServerProcess server = new ServerProcess("n1", 0, java, arguments, directory.resolve(kind + ".log"));
+        server.start();
+        started.add(server);
+        awaitServing(server);
+        return server;
     }
 
     /** On any free port, and on every address of the machine. */
