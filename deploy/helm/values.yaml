@@ -1,4 +1,4 @@
-# The name of the resources, NAME below; if empty, the name of the release. Required in a subchart.
+# The name of the resources, NAME below; if empty, the name of the release. Set it in a new subchart.
 # Never change it for an existing cluster: the new name would be a new, empty cluster.
 fullnameOverride: ""
 
@@ -54,17 +54,21 @@ auth:
 
 # Pod anti-affinity: `preferred` lets servers share a node if there are too few nodes; `required` does not.
 separateNodes: preferred
-# Spreads the servers evenly over zones: `preferred` if possible; `required` leaves pods pending until three zones have nodes.
+# Spreads the servers evenly over zones: `preferred` if possible; `required` leaves a pod pending otherwise.
 # A cluster needs three zones to survive the loss of any one.
 separateZones: preferred
+# With `required`, set this to 3 in a new cluster: pods then wait until that many zones have nodes. With 0, they may all start in
+# one zone, and zonal volumes keep them there.
+minZones: 0
 # If not empty, these replace `separateZones`. A constraint without a labelSelector applies to this release's servers.
 topologySpreadConstraints: []
 # These two also apply to the backup pods.
 nodeSelector: {}
 tolerations: []
 
-# Overrides fields in the security context of all pods. By default, runAsUser, runAsGroup and fsGroup are 10001, except on
-# OpenShift, which assigns them.
+# Lets OpenShift assign runAsUser, runAsGroup and fsGroup, which are otherwise 10001. Do not change it for existing volumes.
+openShift: false
+# Overrides fields in the security context of all pods.
 podSecurityContext: {}
 
 # Priority class and annotations of the server pods.

@@ -38,6 +38,9 @@ END
 
 k() { command kubectl "$@"; }
 
+# extract_released_chart DIRECTORY: writes the chart of release 0.2.0.
+extract_released_chart() { git -C "$DEPLOY/.." archive --prefix "$1/" 5b7b62d:deploy/helm | tar -x; }
+
 # Defines the Prometheus Operator's resource types, without their schemas.
 define_monitoring_resources() {
   jq -n '("ServiceMonitor", "PrometheusRule") | "\(ascii_downcase)s" as $plural |

@@ -1,8 +1,5 @@
 {{- /* All resources are named after this. A different default for subcharts would detach existing releases from their volumes. */}}
 {{- define "balsa.name" -}}
-{{- if and (contains "/charts/" .Template.BasePath) (not .Values.fullnameOverride) }}
-{{- fail (printf "as a subchart, Balsa needs fullnameOverride: a name that the parent chart does not use, or %q to keep an existing cluster" .Release.Name) }}
-{{- end }}
 {{- .Values.fullnameOverride | default .Release.Name }}
 {{- end }}
 {{- define "balsa.selector" -}}

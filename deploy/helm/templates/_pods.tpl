@@ -5,7 +5,7 @@ enableServiceLinks: false
 securityContext:
   {{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
   {{- /* OpenShift assigns IDs from the namespace's range, and rejects all others. */}}
-  {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+  {{- if not .Values.openShift }}
   {{- $context = merge $context (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}
   {{- end }}
   {{- mergeOverwrite $context (.Values.podSecurityContext | default dict) | toYaml | nindent 2 }}

@@ -1,4 +1,7 @@
-{{- if and .Values.serviceMonitor.enabled (dig "noTargetsAlert" true .Values.serviceMonitor) }}
+{{- /* Some collectors define only ServiceMonitor. `helm template` sees neither type. */}}
+{{- $types := .Capabilities.APIVersions }}
+{{- $isDefined := or ($types.Has "monitoring.coreos.com/v1/PrometheusRule") (not ($types.Has "monitoring.coreos.com/v1/ServiceMonitor")) }}
+{{- if and .Values.serviceMonitor.enabled (dig "noTargetsAlert" true .Values.serviceMonitor) $isDefined }}
 {{- $name := include "balsa.name" . }}
 # The rules in alerts.yml cannot distinguish a cluster without pods from a deleted one. This rule exists as long as the release.
 apiVersion: monitoring.coreos.com/v1

@@ -1,7 +1,4 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- if and .Values.auth.secretName (not .Values.serviceMonitor.tokenSecretName) }}
-{{- fail "serviceMonitor.enabled needs serviceMonitor.tokenSecretName if authentication is enabled: see docs/operating/runbooks/helm.md" }}
-{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -4,6 +4,9 @@
 {{- if and (include "balsa.mutualTls" .) (not .Values.tls.secretName) }}
 {{- fail "settings.tls-client-auth needs tls.secretName" }}
 {{- end }}
+{{- if and .Values.minZones (ne (toString .Values.separateZones) "required") }}
+{{- fail "minZones needs separateZones=required" }}
+{{- end }}
 {{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "balsa.name" .) | dig "spec" "volumeClaimTemplates" list }}
 {{- $old := .spec.resources.requests.storage }}
 {{- $new := $.Values.storage.size }}
@@ -69,8 +72,9 @@ spec:
           maxSkew: 1
           {{- if eq (toString .Values.separateZones) "required" }}
           whenUnsatisfiable: DoNotSchedule
-          # Otherwise only zones that currently have nodes count, and zonal volumes would make that placement permanent.
-          minDomains: 3
+          {{- with .Values.minZones }}
+          minDomains: {{ . }}
+          {{- end }}
           {{- else }}
           whenUnsatisfiable: ScheduleAnyway
           {{- end }}
