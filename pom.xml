@@ -33,6 +33,7 @@
     <module>kv-client</module>
     <module>kv-client/telemetry</module>
     <module>kv-server/etcd-proto</module>
+    <module>kv-server/test-support</module>
     <module>kv-server</module>
     <module>kv-server/embedded</module>
     <module>kv-server/junit</module>
@@ -163,6 +164,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-etcd-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -34,12 +34,16 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
     </dependency>
-    <!-- The linearizability checker of the simulation, and what starts servers and cuts links for the process tests. -->
+    <!-- Server processes, loop devices and planted bugs. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-test-support</artifactId>
     </dependency>
   </dependencies>
   <build>

@@ -8,6 +8,7 @@
                  [jepsen "0.3.11"]]
   :source-paths ["src" "library"]
   ;; Built by: mvn -DskipTests -pl kv-server -am package
-  :resource-paths ["../kv-server/target/kv-server.jar" "../kv-server/target/test-classes"]
+  :resource-paths ["../kv-server/target/kv-server.jar" "../kv-server/target/test-classes"
+                   "../kv-server/test-support/target/classes"]
   :jvm-opts ["-Xmx8g"]
   :main jepsen.balsa.library)

@@ -141,7 +141,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the Jepsen suite shares with the tests here: the checker of histories, servers as processes, proxies. -->
+        <!-- What the Jepsen suite shares with the tests here: server processes, loop devices and planted bugs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -320,6 +320,11 @@
           <artifactId>kv-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

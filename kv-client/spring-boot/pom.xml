@@ -328,5 +328,20 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>test-libraries</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

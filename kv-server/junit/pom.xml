@@ -26,6 +26,12 @@
       <artifactId>balsa-embedded</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Ports and TcpProxy are copied into this jar. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-test-support</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -76,9 +82,11 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>kv-server</includeArtifactIds>
+              <includeArtifactIds>balsa-test-support</includeArtifactIds>
               <includes>io/balsa/process/TcpProxy*.class,io/balsa/process/Ports.class</includes>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
         </executions>
@@ -97,7 +105,7 @@
               <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
               <skipITs>${balsa.skipFastTests}</skipITs>
               <classpathDependencyExcludes>
-                <exclude>io.balsa:kv-server</exclude>
+                <exclude>io.balsa:balsa-test-support</exclude>
               </classpathDependencyExcludes>
             </configuration>
           </execution>
@@ -115,33 +123,6 @@
       </activation>
       <build>
         <plugins>
-          <!-- The server's tests are not built, so the two classes that this module shares with them are compiled here. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.build.sourceDirectory}</root>
-                <root>${project.basedir}/../src/test/java</root>
-              </compileSourceRoots>
-              <includes>
-                <include>io/balsa/junit/**</include>
-                <include>io/balsa/process/Ports.java</include>
-                <include>io/balsa/process/TcpProxy.java</include>
-              </includes>
-              <implicit>none</implicit>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>proxies</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
@@ -154,59 +135,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>lint</id>
-      <build>
-        <plugins>
-          <!-- Nothing is packaged, so the shared classes cannot be unpacked for the modules that depend on this one. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compileSourceRoots>
-                    <root>${project.build.sourceDirectory}</root>
-                    <root>${project.basedir}/../src/test/java</root>
-                  </compileSourceRoots>
-                  <includes>
-                    <include>io/balsa/junit/**</include>
-                    <include>io/balsa/process/Ports.java</include>
-                    <include>io/balsa/process/TcpProxy.java</include>
-                  </includes>
-                  <implicit>none</implicit>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>test-libraries</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <dependencies>
-        <!-- The proxies between servers are copied from the server's tests. -->
-        <dependency>
-          <groupId>io.balsa</groupId>
-          <artifactId>kv-server</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>provided</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>
