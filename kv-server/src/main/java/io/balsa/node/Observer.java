@@ -19,12 +19,6 @@ public interface Observer {
     /** Called when a write is applied, with the time since this server proposed it. */
     default void applied(long nanos) {}
 
-    /**
-     * Reports the store's revision, at most once per loop iteration, after applying entries and before serving waiting
-     * reads.
-     */
-    default void stateAdvanced(long revision) {}
-
     default void writeRefused(Refusal reason) {}
 
     default void writeUncertain(Uncertainty reason) {}

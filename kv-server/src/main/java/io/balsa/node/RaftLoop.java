@@ -41,6 +41,7 @@ public final class RaftLoop {
     private final Compaction compaction;
     private final VoterRecorder voterRecorder;
     private final Transport transport;
+    private final RevisionListener revisionListener;
     private final Observer observer;
     private final LongSupplier nanoClock;
     private final int leaderChangeTicks;
@@ -84,6 +85,7 @@ public final class RaftLoop {
             Compaction compaction,
             VoterRecorder voterRecorder,
             Transport transport,
+            RevisionListener revisionListener,
             Observer observer,
             LongSupplier nanoClock,
             LongSupplier wallClock,
@@ -97,6 +99,7 @@ public final class RaftLoop {
         this.compaction = compaction;
         this.voterRecorder = voterRecorder;
         this.transport = transport;
+        this.revisionListener = revisionListener;
         this.observer = observer;
         this.nanoClock = nanoClock;
         // Long enough for a new leader to commit or overwrite this server's uncommitted entries.
@@ -261,7 +264,7 @@ public final class RaftLoop {
         }
         catchUp.applied(stateMachine.lastApplied());
         if (!stateMachine.isApplying()) {
-            observer.stateAdvanced(stateMachine.revision());
+            revisionListener.stateAdvanced(stateMachine.revision());
         }
         for (Ready.ReadState read : ready.reads()) {
             reads.confirmed(read.id(), read.readIndex());

@@ -5,6 +5,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Compaction;
 import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
+import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.Transport;
@@ -44,7 +45,12 @@ final class ConsensusCore {
     }
 
     /** Creates the Raft loop. Call it once. */
-    RaftLoop loop(Snapshots snapshots, Transport transport, Observer observer, TurnBudget budget) {
+    RaftLoop loop(
+            Snapshots snapshots,
+            Transport transport,
+            RevisionListener revisionListener,
+            Observer observer,
+            TurnBudget budget) {
         // Seed differently at each start: election timeouts must vary, and read IDs must never repeat.
         SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
         Raft raft = new Raft(
@@ -64,6 +70,7 @@ final class ConsensusCore {
                 new Compaction(config.compaction()),
                 store.voterRecorder(),
                 transport,
+                revisionListener,
                 observer,
                 System::nanoTime,
                 System::currentTimeMillis,

@@ -12,7 +12,6 @@ import io.balsa.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;
-import io.balsa.watch.Watches;
 import java.util.List;
 
 /** Records leader changes and their causes in the election journal, the metrics and the log. */
@@ -59,8 +58,8 @@ final class LeadershipMonitor implements AutoCloseable {
     }
 
     /** Creates the observer of the Raft loop, which feeds this monitor. */
-    RaftTelemetry telemetry(ServerConfig config, Watches watches) {
-        return new RaftTelemetry(config.id(), metrics, journal, commits, speed, config.slowCommitMillis(), watches);
+    RaftTelemetry telemetry(ServerConfig config) {
+        return new RaftTelemetry(config.id(), metrics, journal, commits, speed, config.slowCommitMillis());
     }
 
     private void onElectionEnded(Election election, boolean amended) {

@@ -16,13 +16,12 @@ import io.balsa.raft.SnapshotTransferId;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 import io.balsa.storage.state.SnapshotObserver;
-import io.balsa.watch.Watches;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports Raft and snapshot events to the metrics, the watches, the election journal and the log. Thread-safe. */
+/** Reports Raft and snapshot events to the metrics, the election journal and the log. Thread-safe. */
 final class RaftTelemetry implements Observer, SnapshotObserver {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
@@ -37,7 +36,6 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     private final PauseHistory commits;
     private final SpeedMeter speed;
     private final long slowCommitMillis;
-    private final Watches watches;
     private long suppressedWarnings;
     private long lastCompactionWarningNanos = System.nanoTime() - SLOW_WARNING_INTERVAL_NANOS;
     private long lastSlowWarningNanos = System.nanoTime() - SLOW_WARNING_INTERVAL_NANOS;
@@ -52,15 +50,13 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
             ElectionJournal journal,
             PauseHistory commits,
             SpeedMeter speed,
-            long slowCommitMillis,
-            Watches watches) {
+            long slowCommitMillis) {
         this.self = self;
         this.metrics = metrics;
         this.journal = journal;
         this.commits = commits;
         this.speed = speed;
         this.slowCommitMillis = slowCommitMillis;
-        this.watches = watches;
     }
 
     @Override
@@ -72,11 +68,6 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     public void turn(long nanos, int inputs) {
         metrics.raft().turn(nanos);
         journal.turn();
-    }
-
-    @Override
-    public void stateAdvanced(long revision) {
-        watches.stateAdvanced(revision);
     }
 
     @Override

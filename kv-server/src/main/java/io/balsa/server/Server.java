@@ -141,7 +141,7 @@ public final class Server implements AutoCloseable {
                 config.timeouts().electionMillisMax(),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 DirectBuffers::free);
-        telemetry = leadership.telemetry(config, watches);
+        telemetry = leadership.telemetry(config);
         Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
         vertx = openVertx(EVENT_LOOPS);
         listeners = closeStack.closeLater(new Listeners(config));
@@ -158,7 +158,7 @@ public final class Server implements AutoCloseable {
         spaceMonitor = new DiskSpaceMonitor(config.id(), store.space(), peers);
 
         raftThread = new RaftThread(
-                core.loop(snapshots, peers.transport(), telemetry, turnBudget()),
+                core.loop(snapshots, peers.transport(), watches::stateAdvanced, telemetry, turnBudget()),
                 peers.transport().thread(),
                 new StallGuard(config.timeouts()),
                 REQUESTS_MAX,

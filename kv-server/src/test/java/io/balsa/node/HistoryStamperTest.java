@@ -42,7 +42,15 @@ final class HistoryStamperTest {
     };
 
     private final RaftLoop loop = TestLoop.of(
-            machine, log, VoterRecorder.NONE, transport, Observer.NONE, () -> nanos, () -> wallMillis, new NodeId(1));
+            machine,
+            log,
+            VoterRecorder.NONE,
+            transport,
+            RevisionListener.NONE,
+            Observer.NONE,
+            () -> nanos,
+            () -> wallMillis,
+            new NodeId(1));
 
     @BeforeEach
     void elect() {

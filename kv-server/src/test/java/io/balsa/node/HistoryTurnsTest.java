@@ -27,13 +27,16 @@ final class HistoryTurnsTest {
     private final KvStateMachine machine = new KvStateMachine(new MemoryState());
     private final MemoryLog log = new MemoryLog();
     private long published;
-    private final Observer observer = new Observer() {
-        @Override
-        public void stateAdvanced(long revision) {
-            published = revision;
-        }
-    };
-    private final RaftLoop loop = TestLoop.of(machine, log, envelopes -> {}, observer, new NodeId(1));
+    private final RaftLoop loop = TestLoop.of(
+            machine,
+            log,
+            VoterRecorder.NONE,
+            envelopes -> {},
+            revision -> published = revision,
+            Observer.NONE,
+            System::nanoTime,
+            () -> 0,
+            new NodeId(1));
     private final List<QueryResult> results = new ArrayList<>();
 
     @BeforeEach

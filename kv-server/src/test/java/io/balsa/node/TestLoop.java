@@ -36,7 +36,16 @@ final class TestLoop {
             Observer observer,
             LongSupplier nanoClock,
             NodeId... voters) {
-        return of(stateMachine, log, voterRecorder, transport, observer, nanoClock, () -> 0, voters);
+        return of(
+                stateMachine,
+                log,
+                voterRecorder,
+                transport,
+                RevisionListener.NONE,
+                observer,
+                nanoClock,
+                () -> 0,
+                voters);
     }
 
     static RaftLoop of(
@@ -44,6 +53,7 @@ final class TestLoop {
             MemoryLog log,
             VoterRecorder voterRecorder,
             Transport transport,
+            RevisionListener revisionListener,
             Observer observer,
             LongSupplier nanoClock,
             LongSupplier wallClock,
@@ -65,6 +75,7 @@ final class TestLoop {
                 new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
                 voterRecorder,
                 transport,
+                revisionListener,
                 observer,
                 nanoClock,
                 wallClock,

@@ -14,7 +14,6 @@ import io.balsa.node.Timeouts;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeId;
-import io.balsa.watch.Watches;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +80,6 @@ final class RaftTelemetryTest {
                 new PauseHistory(),
                 commits,
                 (election, amended) -> {});
-        return new RaftTelemetry(
-                new NodeId(1), metrics, journal, commits, new SpeedMeter(), 100, new Watches(1 << 20, 1_000, () -> 0));
+        return new RaftTelemetry(new NodeId(1), metrics, journal, commits, new SpeedMeter(), 100);
     }
 }

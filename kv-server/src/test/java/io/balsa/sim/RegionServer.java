@@ -5,6 +5,7 @@ import io.balsa.node.Compaction;
 import io.balsa.node.Input;
 import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
+import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
@@ -52,6 +53,7 @@ final class RegionServer implements SimulatedDisk.Hooks {
                 new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
                 VoterRecorder.NONE,
                 envelopes -> envelopes.forEach(network),
+                RevisionListener.NONE,
                 Observer.NONE,
                 () -> scheduler.nowMicros() * 1_000,
                 () -> 0,

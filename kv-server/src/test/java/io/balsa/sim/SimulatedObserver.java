@@ -6,29 +6,21 @@ import io.balsa.raft.Divergence;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 
-/** Forwards the events of a server's Raft loop to its election journal, its watches and the simulation's checks. */
+/** Forwards the events of a server's Raft loop to its election journal and the simulation's checks. */
 final class SimulatedObserver implements Observer {
     private final Simulation simulation;
     private final SimulatedServer server;
     private final ElectionJournal journal;
-    private final SimulatedWatches watched;
 
-    SimulatedObserver(
-            Simulation simulation, SimulatedServer server, ElectionJournal journal, SimulatedWatches watched) {
+    SimulatedObserver(Simulation simulation, SimulatedServer server, ElectionJournal journal) {
         this.simulation = simulation;
         this.server = server;
         this.journal = journal;
-        this.watched = watched;
     }
 
     @Override
     public void turn(long nanos, int inputs) {
         journal.turn();
-    }
-
-    @Override
-    public void stateAdvanced(long revision) {
-        watched.stateAdvanced(revision);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.balsa.node.Input;
 import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
 import io.balsa.node.ReadResult;
+import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
@@ -104,6 +105,7 @@ final class StoreServer {
                 new Compaction(KEEP_ALL),
                 VoterRecorder.NONE,
                 this::send,
+                RevisionListener.NONE,
                 new Observer() {
                     @Override
                     public void transition(Transition transition) {

@@ -5,6 +5,7 @@ import io.balsa.node.Compaction;
 import io.balsa.node.Input;
 import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
+import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
@@ -60,6 +61,7 @@ final class MemoryCluster {
                             Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE)),
                     VoterRecorder.NONE,
                     this::send,
+                    RevisionListener.NONE,
                     Observer.NONE,
                     System::nanoTime,
                     System::currentTimeMillis,
