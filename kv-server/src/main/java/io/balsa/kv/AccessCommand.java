@@ -39,7 +39,7 @@ public sealed interface AccessCommand extends Command
 
     @Override
     default int version() {
-        return 4;
+        return CommandVersions.USERS;
     }
 
     /** Returns this command without its {@link TokenDetails}, for a cluster that is too old to store them. */

@@ -7,11 +7,6 @@ import org.jspecify.annotations.Nullable;
  * The result is {@code NOTHING} if the user or role to add exists, or if there is nothing to revoke.
  */
 public sealed interface AccessEdit extends AccessCommand {
-    int VERSION = 7;
-
-    /** The version of the edits that keep etcd's API apart from the built-in operator and from native permissions. */
-    int SEPARATION_VERSION = 8;
-
     /** The name of etcd's administrator and of that user's role. The role is created with all permissions. */
     String ROOT = "root";
 
@@ -24,7 +19,7 @@ public sealed interface AccessEdit extends AccessCommand {
 
     @Override
     default int version() {
-        return VERSION;
+        return CommandVersions.ACCESS_EDITS;
     }
 
     /** Creates a user without roles. */
@@ -113,7 +108,7 @@ public sealed interface AccessEdit extends AccessCommand {
 
         @Override
         public int version() {
-            return SEPARATION_VERSION;
+            return CommandVersions.ACCESS_SEPARATION;
         }
     }
 
@@ -137,7 +132,7 @@ public sealed interface AccessEdit extends AccessCommand {
 
         @Override
         public int version() {
-            return SEPARATION_VERSION;
+            return CommandVersions.ACCESS_SEPARATION;
         }
     }
 
@@ -153,7 +148,7 @@ public sealed interface AccessEdit extends AccessCommand {
 
         @Override
         public int version() {
-            return SEPARATION_VERSION;
+            return CommandVersions.ACCESS_SEPARATION;
         }
     }
 

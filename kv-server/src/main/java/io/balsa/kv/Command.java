@@ -39,7 +39,7 @@ public sealed interface Command
 
     /** Returns the oldest command version that supports every part of this command; see {@code CommandCodec}. */
     default int version() {
-        return 1;
+        return CommandVersions.INITIAL;
     }
 
     /** Returns the innermost command, without the wrappers for caller, idempotency key, fencing token and lease. */
@@ -118,8 +118,6 @@ public sealed interface Command
         /** The maximum total length of the keys in a range delete, or in all ranges of a transaction. */
         public static final int LARGE_KEY_BYTES_MAX = 10 << 20;
 
-        public static final int FIRST_VERSION_WITH_LARGE_DELETES = 7;
-
         public DeleteRange {
             if (keysMax < 1 || keysMax > LARGE_KEYS_MAX) {
                 throw new IllegalArgumentException(
@@ -133,7 +131,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return isLarge() ? FIRST_VERSION_WITH_LARGE_DELETES : range.commandVersion();
+            return isLarge() ? CommandVersions.LARGE_DELETES : range.commandVersion();
         }
 
         @Override
@@ -217,12 +215,6 @@ public sealed interface Command
 
         /** The maximum number of bytes of values and history that one transaction may read. */
         public static final int READ_BYTES_MAX = 16 << 20;
-
-        /**
-         * The command version that added ranges, nesting and comparisons other than equality. From this version on, a
-         * transaction's changes are reported in operation order rather than key order.
-         */
-        public static final int FIRST_VERSION_WITH_RANGES = 6;
 
         /** The maximum size of the keys and values in a transaction's result. */
         public static final int RESULT_BYTES_MAX = 2 << 20;
@@ -311,8 +303,11 @@ public sealed interface Command
 
         @Override
         public int version() {
-            int version =
-                    usesRanges() ? FIRST_VERSION_WITH_RANGES : attachesLease(then) || attachesLease(otherwise) ? 3 : 2;
+            int version = usesRanges()
+                    ? CommandVersions.TXN_RANGES
+                    : attachesLease(then) || attachesLease(otherwise)
+                            ? CommandVersions.LEASES
+                            : CommandVersions.TRANSACTIONS;
             for (TxnCondition condition : conditions) {
                 version = Math.max(
                         version,
@@ -323,7 +318,7 @@ public sealed interface Command
             return Math.max(version, Math.max(keyVersion(then), keyVersion(otherwise)));
         }
 
-        /** Returns whether this transaction uses a feature of {@link #FIRST_VERSION_WITH_RANGES}. */
+        /** Returns whether this transaction uses a feature of {@link CommandVersions#TXN_RANGES}. */
         public boolean usesRanges() {
             return hasRanges(conditions, then, otherwise);
         }
@@ -399,7 +394,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return Math.max(2, Key.commandVersion(prefix.length() + DIGITS));
+            return Math.max(CommandVersions.TRANSACTIONS, Key.commandVersion(prefix.length() + DIGITS));
         }
 
         @Override
@@ -451,7 +446,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return Math.max(3, command.version());
+            return Math.max(CommandVersions.LEASES, command.version());
         }
 
         @Override
@@ -492,7 +487,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return Math.max(3, command.version());
+            return Math.max(CommandVersions.LEASES, command.version());
         }
 
         @Override

@@ -67,7 +67,7 @@ public final class Credential implements Comparable<Credential> {
 
     /** Returns the oldest command version that can name this caller. */
     public int version() {
-        return kind == Kind.CERTIFICATE ? Role.versionOfName(name()) : 4;
+        return kind == Kind.CERTIFICATE ? Role.versionOfName(name()) : CommandVersions.USERS;
     }
 
     /** Returns the internal array, which must not be modified. */

@@ -5,21 +5,6 @@ package io.balsa.kv;
  * key. Only {@link Advance} and the commands that prepare the store for etcd clients change the revision.
  */
 public sealed interface HistoryCommand extends Command {
-    /** The command version that introduced history. */
-    int VERSION = 6;
-
-    /** The command version that introduced {@link Freeze} and {@link AdvanceForEtcd}. */
-    int FIRST_VERSION_WITH_FREEZE = 7;
-
-    /** The command version that introduced {@link Stamp}. */
-    int FIRST_VERSION_WITH_TIMES = 7;
-
-    /** The command version from which the size limit includes tombstones and record headers. */
-    int FIRST_VERSION_WITH_OVERHEAD = 8;
-
-    /** The command version that introduced {@link Advance}. */
-    int FIRST_VERSION_WITH_ADVANCE = 8;
-
     <R> R accept(HistoryHandler<R> handler);
 
     @Override
@@ -40,7 +25,7 @@ public sealed interface HistoryCommand extends Command {
 
     @Override
     default int version() {
-        return VERSION;
+        return CommandVersions.HISTORY;
     }
 
     /**
@@ -96,7 +81,7 @@ public sealed interface HistoryCommand extends Command {
     record AdvanceForEtcd() implements HistoryCommand {
         @Override
         public int version() {
-            return FIRST_VERSION_WITH_FREEZE;
+            return CommandVersions.HISTORY_FREEZE;
         }
 
         @Override
@@ -128,7 +113,7 @@ public sealed interface HistoryCommand extends Command {
 
         @Override
         public int version() {
-            return FIRST_VERSION_WITH_ADVANCE;
+            return CommandVersions.REVISION_ADVANCE;
         }
 
         @Override
@@ -145,7 +130,7 @@ public sealed interface HistoryCommand extends Command {
     record Freeze() implements HistoryCommand {
         @Override
         public int version() {
-            return FIRST_VERSION_WITH_FREEZE;
+            return CommandVersions.HISTORY_FREEZE;
         }
 
         @Override
@@ -174,7 +159,7 @@ public sealed interface HistoryCommand extends Command {
 
         @Override
         public int version() {
-            return FIRST_VERSION_WITH_TIMES;
+            return CommandVersions.HISTORY_TIMES;
         }
 
         @Override

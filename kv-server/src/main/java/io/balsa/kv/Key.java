@@ -10,10 +10,8 @@ import java.util.HexFormat;
 public final class Key implements Comparable<Key> {
     public static final int BYTES_MAX = 4 << 10;
 
-    /** The limit before {@link #FIRST_VERSION_WITH_LONG_KEYS}. A <em>long key</em> is one that exceeds it. */
+    /** The limit before {@link CommandVersions#LONG_KEYS}. A <em>long key</em> is one that exceeds it. */
     public static final int SHORT_BYTES_MAX = 480;
-
-    public static final int FIRST_VERSION_WITH_LONG_KEYS = 7;
 
     private final byte[] bytes;
 
@@ -66,7 +64,7 @@ public final class Key implements Comparable<Key> {
     }
 
     static int commandVersion(int keyBytes) {
-        return keyBytes > SHORT_BYTES_MAX ? FIRST_VERSION_WITH_LONG_KEYS : 1;
+        return keyBytes > SHORT_BYTES_MAX ? CommandVersions.LONG_KEYS : CommandVersions.INITIAL;
     }
 
     public boolean startsWith(byte[] prefix) {

@@ -14,8 +14,6 @@ public sealed interface LeaseCommand extends Command {
     long TTL_MILLIS_MIN = 1_000;
     long TTL_MILLIS_MAX = 365L * 24 * 60 * 60 * 1_000;
 
-    int FIRST_VERSION_WITH_ETCD_LEASES = 6;
-
     int LEASES_MAX = 1_000_000;
     /** The maximum number of keys per lease. All of them are deleted at one revision. */
     int KEYS_MAX = 10_000;
@@ -51,7 +49,7 @@ public sealed interface LeaseCommand extends Command {
 
     @Override
     default int version() {
-        return 3;
+        return CommandVersions.LEASES;
     }
 
     record Grant(long ttlMillis) implements LeaseCommand {
@@ -82,7 +80,7 @@ public sealed interface LeaseCommand extends Command {
 
         @Override
         public int version() {
-            return FIRST_VERSION_WITH_ETCD_LEASES;
+            return CommandVersions.ETCD_LEASES;
         }
     }
 
@@ -98,7 +96,7 @@ public sealed interface LeaseCommand extends Command {
 
         @Override
         public int version() {
-            return kind == LeaseKind.ETCD ? FIRST_VERSION_WITH_ETCD_LEASES : 3;
+            return kind == LeaseKind.ETCD ? CommandVersions.ETCD_LEASES : CommandVersions.LEASES;
         }
 
         @Override
@@ -121,7 +119,7 @@ public sealed interface LeaseCommand extends Command {
 
         @Override
         public int version() {
-            return kind == LeaseKind.ETCD ? FIRST_VERSION_WITH_ETCD_LEASES : 3;
+            return kind == LeaseKind.ETCD ? CommandVersions.ETCD_LEASES : CommandVersions.LEASES;
         }
 
         @Override

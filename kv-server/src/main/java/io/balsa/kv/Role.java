@@ -130,14 +130,18 @@ public record Role(String name, List<Grant> grants, ClusterPermission cluster) {
 
     /** Returns the oldest command version that allows this valid name. */
     public static int versionOfName(String name) {
-        return name.indexOf(':') >= 0 || name.indexOf(' ') >= 0 ? AccessEdit.VERSION : 4;
+        return name.indexOf(':') >= 0 || name.indexOf(' ') >= 0 ? CommandVersions.ACCESS_EDITS : CommandVersions.USERS;
     }
 
     /** Returns the oldest command version that can carry this role. */
     public int version() {
         return grants.stream().anyMatch(Grant::isExact)
-                ? AccessEdit.VERSION
-                : Math.max(versionOfName(name), cluster == ClusterPermission.BACKUP ? 5 : 4);
+                ? CommandVersions.ACCESS_EDITS
+                : Math.max(
+                        versionOfName(name),
+                        cluster == ClusterPermission.BACKUP
+                                ? CommandVersions.BACKUP_PERMISSION
+                                : CommandVersions.USERS);
     }
 
     static void checkName(String name) {

@@ -28,6 +28,6 @@ public record TokenDetails(String label, long createdMillis, long expiresMillis)
 
     /** Returns the oldest command version that can carry these details. */
     int version() {
-        return equals(NONE) ? 4 : 5;
+        return equals(NONE) ? CommandVersions.USERS : CommandVersions.TOKEN_DETAILS;
     }
 }

@@ -16,7 +16,7 @@ public sealed interface TxnCondition {
 
     /**
      * An equality test on one key. All other conditions require command version
-     * {@link Command.Txn#FIRST_VERSION_WITH_RANGES}.
+     * {@link CommandVersions#TXN_RANGES}.
      */
     sealed interface SingleKey extends TxnCondition {
         Key key();

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
@@ -45,7 +46,7 @@ final class HistoryStamper {
     /** Returns null, or why the log rejected a stamp that is due. In that case, no change must be proposed. */
     @Nullable
     Proposal stampIfDue() {
-        if (!raft.isLeader() || raft.membership().commandVersion() < HistoryCommand.FIRST_VERSION_WITH_TIMES) {
+        if (!raft.isLeader() || raft.membership().commandVersion() < CommandVersions.HISTORY_TIMES) {
             return null;
         }
         if (term != raft.currentTerm()) {

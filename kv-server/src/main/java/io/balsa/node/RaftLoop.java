@@ -49,6 +49,7 @@ public final class RaftLoop {
     final int heartbeatTicks;
     private final LeaseClock leaseClock;
     private final HistoryTrimmer trimmer;
+    private final VersionActivation versions;
     private final Proposals proposals;
     private final PendingWrites writes;
     private final WriteAdmission admission;
@@ -110,7 +111,8 @@ public final class RaftLoop {
         HistoryStamper stamper = new HistoryStamper(raft, stateMachine, wallClock);
         this.leaseClock = new LeaseClock(raft, stateMachine, stamper);
         this.trimmer = new HistoryTrimmer(raft, stateMachine);
-        this.proposals = new Proposals(raft, transport, leaseClock, stamper, stateMachine);
+        this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
+        this.proposals = new Proposals(raft, versions, leaseClock, stamper, stateMachine);
         this.writes = new PendingWrites(observer);
         this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
@@ -326,7 +328,7 @@ public final class RaftLoop {
     private void trackMembership() {
         Membership now = raft.membership();
         if (!now.equals(membership)) {
-            proposals.checkSupported(now);
+            versions.checkSupported(now);
             membership = now;
             transport.membership(now);
             voterRecorder.recordVoters(now);

@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import io.balsa.kv.Access;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Query;
@@ -60,7 +61,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
 
     /** The highest command version that all members support. */
-    public volatile int commandVersion = CommandCodec.VERSION;
+    public volatile int commandVersion = CommandVersions.NEWEST;
 
     private long index;
     private boolean holding;

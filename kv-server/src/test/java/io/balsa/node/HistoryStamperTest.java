@@ -3,6 +3,7 @@ package io.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.MemoryState;
@@ -29,7 +30,7 @@ final class HistoryStamperTest {
     private final MemoryLog log = new MemoryLog();
     private long wallMillis = START;
     private long nanos;
-    private int supportedVersion = CommandCodec.VERSION;
+    private int supportedVersion = CommandVersions.NEWEST;
 
     private final Transport transport = new Transport() {
         @Override

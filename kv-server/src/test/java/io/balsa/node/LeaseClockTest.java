@@ -3,6 +3,7 @@ package io.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
@@ -33,7 +34,7 @@ final class LeaseClockTest {
 
         @Override
         public int commandVersionOf(NodeId server) {
-            return CommandCodec.FIRST_VERSION_WITH_LEASES;
+            return CommandVersions.LEASES;
         }
     };
 

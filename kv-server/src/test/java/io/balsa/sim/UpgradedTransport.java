@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.CommandVersions;
 import io.balsa.node.Transport;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
@@ -20,6 +20,6 @@ record UpgradedTransport(Transport network, Simulation simulation) implements Tr
     public int commandVersionOf(NodeId server) {
         boolean mixed = simulation.allows(Feature.MIXED_VERSIONS)
                 && simulation.scheduler.nowMicros() < (simulation.seed % 4) * Simulation.FAULTS_MICROS / 4;
-        return mixed ? 4 : CommandCodec.VERSION;
+        return mixed ? 4 : CommandVersions.NEWEST;
     }
 }

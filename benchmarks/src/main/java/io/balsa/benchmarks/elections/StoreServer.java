@@ -2,6 +2,7 @@ package io.balsa.benchmarks.elections;
 
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.Query;
@@ -91,7 +92,7 @@ final class StoreServer {
         this.raft = new Raft(
                 new NodeId(machine.id()),
                 "",
-                new Membership(0, "", CommandCodec.VERSION, Membership.of(ids).members()),
+                new Membership(0, "", CommandVersions.NEWEST, Membership.of(ids).members()),
                 TIMEOUTS.toConfig(),
                 machine.random().split(),
                 disk.log().hardState(),

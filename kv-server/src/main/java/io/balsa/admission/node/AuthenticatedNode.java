@@ -1,6 +1,7 @@
 package io.balsa.admission.node;
 
 import io.balsa.kv.Access;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -88,7 +89,7 @@ public final class AuthenticatedNode extends DelegatingNode {
         return !caller.equals(Credential.ANONYMOUS)
                 && CommandCodec.idempotencyKey(command) != null
                 && node.status().membership().commandVersion()
-                        >= Math.max(CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES, caller.version());
+                        >= Math.max(CommandVersions.CORRECTED_RULES, caller.version());
     }
 
     private static boolean isDenied(WriteResult result) {

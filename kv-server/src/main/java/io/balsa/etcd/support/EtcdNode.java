@@ -8,8 +8,8 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.kv.Access;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
-import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -260,7 +260,7 @@ public final class EtcdNode {
     public static boolean needsUpgrade(Command command, WriteResult result) {
         return result instanceof WriteResult.NotApplied refused
                 && refused.reason() == Refusal.NOT_KNOWN_TO_ALL
-                && command.version() >= Key.FIRST_VERSION_WITH_LONG_KEYS;
+                && command.version() >= CommandVersions.LONG_KEYS;
     }
 
     /** Returns the error for a request that the node did not apply. */

@@ -2,6 +2,7 @@ package io.balsa.kv.codec;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyKey;
@@ -65,22 +66,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommandCodec {
     /** The maximum size of an encoded command, comfortably above the value limit of 1 MiB. */
     public static final int COMMAND_BYTES_MAX = 2 << 20;
-
-    /** The newest command version that this build supports. */
-    public static final byte VERSION = 8;
-
-    /** The command version that added leases. Older commands never create or renew one. */
-    public static final byte FIRST_VERSION_WITH_LEASES = 3;
-
-    public static final byte FIRST_VERSION_WITH_USERS = 4;
-
-    /**
-     * The command version that fixed bugs in how commands of versions 3 and 4 are applied. The fixes take effect once
-     * the cluster's membership requires this version; see {@code VersionRules}.
-     */
-    public static final byte FIRST_VERSION_WITH_CORRECTED_RULES = 5;
-
-    private static final byte FIRST_VERSION = 1;
 
     private static final byte PUT = 1;
     private static final byte DELETE = 2;
@@ -167,9 +152,9 @@ public final class CommandCodec {
         }
         try {
             byte version = in.get();
-            if (version < FIRST_VERSION || version > VERSION) {
-                throw new MalformedCommandException(
-                        "unsupported command version " + version + "; this server supports versions 1 to " + VERSION);
+            if (version < CommandVersions.INITIAL || version > CommandVersions.NEWEST) {
+                throw new MalformedCommandException("unsupported command version " + version
+                        + "; this server supports versions 1 to " + CommandVersions.NEWEST);
             }
             Command command = readBody(in);
             if (command.version() != version) {

@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
@@ -211,7 +212,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
     /** Makes older releases refuse the state and its backups, which they would misread. */
     private void markIfVersion7(int commandVersion) {
-        if (commandVersion >= AccessEdit.VERSION) {
+        if (commandVersion >= CommandVersions.ACCESS_EDITS) {
             rules.markVersion7Data();
         }
     }

@@ -4,6 +4,7 @@ import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.IdempotencyLookup;
@@ -237,11 +238,11 @@ public final class KvStateMachine {
      */
     public Outcome applyMembership(long index, ByteBuffer membership, int commandVersion) {
         checkNext(index);
-        if (commandVersion >= CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES && !rules.corrected()) {
+        if (commandVersion >= CommandVersions.CORRECTED_RULES && !rules.corrected()) {
             rules.enableCorrections();
             access.migrate();
         }
-        if (commandVersion >= HistoryCommand.FIRST_VERSION_WITH_OVERHEAD) {
+        if (commandVersion >= CommandVersions.HISTORY_OVERHEAD) {
             history.countOverhead();
         }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
@@ -252,7 +253,7 @@ public final class KvStateMachine {
     }
 
     /**
-     * Returns whether the bug fixes of command version {@link CommandCodec#FIRST_VERSION_WITH_CORRECTED_RULES} could
+     * Returns whether the bug fixes of command version {@link CommandVersions#CORRECTED_RULES} could
      * change this command's result.
      */
     public boolean needsCorrectedRules(ByteBuffer command) {
@@ -380,7 +381,7 @@ public final class KvStateMachine {
      */
     public int dataVersion() {
         return history.overhead.isCounted()
-                ? HistoryCommand.FIRST_VERSION_WITH_OVERHEAD
+                ? CommandVersions.HISTORY_OVERHEAD
                 : Tables.dataVersion(key -> state.get(key) != null);
     }
 

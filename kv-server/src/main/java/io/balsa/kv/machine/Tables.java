@@ -1,12 +1,11 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
-import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.codec.CommandCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -354,9 +353,9 @@ public final class Tables {
      */
     public static int dataVersion(Predicate<byte[]> exists) {
         if (exists.test(VERSION_7_DATA)) {
-            return Key.FIRST_VERSION_WITH_LONG_KEYS;
+            return CommandVersions.LONG_KEYS;
         }
-        return exists.test(HISTORY_SETTINGS) ? HistoryCommand.VERSION : CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
+        return exists.test(HISTORY_SETTINGS) ? CommandVersions.HISTORY : CommandVersions.CORRECTED_RULES;
     }
 
     static byte[] numbers(long... numbers) {

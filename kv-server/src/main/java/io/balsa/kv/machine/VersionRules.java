@@ -1,6 +1,7 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
@@ -51,12 +52,12 @@ final class VersionRules {
     /** Returns whether the bug fixes of command version 5 could change the result of a command that is proposed now. */
     static boolean mayAffect(ByteBuffer command, LeaseTable leases) {
         int version = CommandCodec.version(command);
-        if (version < CommandCodec.FIRST_VERSION_WITH_LEASES) {
+        if (version < CommandVersions.LEASES) {
             return false;
         }
         // One of the fixes matters only when the number of leases reaches its limit. Compare with half of the limit,
         // because commands that are not applied yet may create more leases.
-        if (version >= CommandCodec.FIRST_VERSION_WITH_USERS
+        if (version >= CommandVersions.USERS
                 || leases.count() >= leases.limits().leases() / 2) {
             return true;
         }

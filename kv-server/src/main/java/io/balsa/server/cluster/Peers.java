@@ -2,7 +2,7 @@ package io.balsa.server.cluster;
 
 import static io.balsa.logging.ServerLog.LOG;
 
-import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.CommandVersions;
 import io.balsa.metrics.TransportTotals;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.RaftThread;
@@ -104,7 +104,7 @@ public final class Peers implements SpaceStatus {
                 listeners.raft(),
                 config.cluster().peers(),
                 initialAddresses(),
-                CommandCodec.VERSION);
+                CommandVersions.NEWEST);
     }
 
     private Map<NodeId, String> initialAddresses() {

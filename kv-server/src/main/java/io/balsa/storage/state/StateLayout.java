@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.kv.Key;
+import io.balsa.kv.CommandVersions;
 import io.balsa.raft.EntryId;
 import io.balsa.storage.lmdb.Corruption;
 import java.nio.ByteBuffer;
@@ -152,7 +152,7 @@ public final class StateLayout {
         byte[] value = new byte[APPLIED_BYTES - CHECKSUM_BYTES];
         ByteBuffer.wrap(value)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .put(dataVersion < Key.FIRST_VERSION_WITH_LONG_KEYS ? VERSION : VERSION_WITH_LONG_KEYS)
+                .put(dataVersion < CommandVersions.LONG_KEYS ? VERSION : VERSION_WITH_LONG_KEYS)
                 .putLong(index);
         writeLocal(target, NO_BYTES, value);
     }

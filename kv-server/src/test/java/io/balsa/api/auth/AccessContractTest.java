@@ -11,7 +11,7 @@ import io.balsa.api.TestServer.Answer;
 import io.balsa.api.batch.BinaryBodies;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Route;
-import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.CommandVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -379,7 +379,7 @@ class AccessContractTest {
                             .code())
                     .isEqualTo("not_known_to_all");
         } finally {
-            server.node.commandVersion = CommandCodec.VERSION;
+            server.node.commandVersion = CommandVersions.NEWEST;
         }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.api.EventReader;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
@@ -33,7 +34,7 @@ class HistoryContractTest {
 
     @BeforeEach
     void startAnEmptyHistory() {
-        server.node.commandVersion = CommandCodec.VERSION;
+        server.node.commandVersion = CommandVersions.NEWEST;
         server.put("/v1/history", OFF);
         server.put("/v1/history", "{\"enabled\":true,\"maxBytes\":268435456,\"maxAge\":\"24h\"}");
     }
@@ -270,7 +271,7 @@ class HistoryContractTest {
 
     @Test
     void enablingMvccHistoryNeedsAllServersUpgradedAndCompactionRedirectsToTheLeader() {
-        server.node.commandVersion = HistoryCommand.VERSION - 1;
+        server.node.commandVersion = CommandVersions.HISTORY - 1;
         assertThat(server.put("/v1/history", "{\"enabled\":true}").code()).isEqualTo("not_known_to_all");
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(compact(1).header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/history/compact");

@@ -31,7 +31,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.CommandVersions;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
@@ -393,7 +393,7 @@ final class AuthManagementTest {
                     "--new-cluster-id=restored");
             assertThat(run.exit()).as(run.output()).isZero();
             // The etcd port has turned history on, which needs a higher version than passwords do.
-            node.startUntilLogged("commands of version " + HistoryCommand.FIRST_VERSION_WITH_OVERHEAD);
+            node.startUntilLogged("commands of version " + CommandVersions.HISTORY_OVERHEAD);
             node.stop();
             int port = Ports.free();
             node.start("--etcd-port=" + port);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -78,7 +79,7 @@ final class EtcdCodecTest {
         for (Command command : examples()) {
             ByteBuffer bytes = CommandCodec.encode(command);
             assertThat(CommandCodec.decode(bytes)).isEqualTo(command);
-            assertThat(CommandCodec.version(bytes)).as("%s", command).isEqualTo(Command.Txn.FIRST_VERSION_WITH_RANGES);
+            assertThat(CommandCodec.version(bytes)).as("%s", command).isEqualTo(CommandVersions.TXN_RANGES);
         }
     }
 

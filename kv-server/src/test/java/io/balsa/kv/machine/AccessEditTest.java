@@ -6,6 +6,7 @@ import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -94,7 +95,7 @@ final class AccessEditTest {
     @Test
     void onlyDataThatOlderReleasesWouldMisreadRaisesTheDataVersion() {
         setup().subList(0, 3).forEach(this::change);
-        assertThat(machine.dataVersion()).isLessThan(AccessEdit.VERSION);
+        assertThat(machine.dataVersion()).isLessThan(CommandVersions.ACCESS_EDITS);
         for (Command command : List.of(
                 new AccessEdit.AddUser("app", PASSWORD),
                 new AccessCommand.PutUser("a:b", List.of()),
@@ -102,7 +103,7 @@ final class AccessEditTest {
                 new AccessCommand.PutRole(new Role("r", List.of(EXACT), Role.ClusterPermission.NOTHING)))) {
             KvStateMachine fresh = new KvStateMachine(new MemoryState());
             Outcome unused = fresh.apply(1, CommandCodec.encode(command));
-            assertThat(fresh.dataVersion()).as("%s", command).isEqualTo(AccessEdit.VERSION);
+            assertThat(fresh.dataVersion()).as("%s", command).isEqualTo(CommandVersions.ACCESS_EDITS);
         }
     }
 
@@ -149,7 +150,7 @@ final class AccessEditTest {
 
     @Test
     void exactGrantOnTheLongestKeyAllowsRevokingItsLease() {
-        Outcome unused = machine.applyMembership(1, ByteBuffer.allocate(1), AccessEdit.VERSION);
+        Outcome unused = machine.applyMembership(1, ByteBuffer.allocate(1), CommandVersions.ACCESS_EDITS);
         setup().forEach(this::change);
         apply(new Command.Authenticated(PASSWORD.token(), new LeaseCommand.GrantEtcd(5, 60_000)));
         Command.Put put = new Command.Put(LONGEST, ByteBuffer.allocate(0), Precondition.NONE, false);

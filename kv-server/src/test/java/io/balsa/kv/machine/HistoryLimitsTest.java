@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
@@ -299,7 +300,7 @@ class HistoryLimitsTest {
 
     @Test
     void membershipEntryRequiringCommandVersion6AlsoEnablesVersion5Semantics() {
-        machine.applyMembership(1, ByteBuffer.allocate(0), HistoryCommand.VERSION);
+        machine.applyMembership(1, ByteBuffer.allocate(0), CommandVersions.HISTORY);
 
         assertThat(state.get(Tables.CORRECTED_RULES)).isNotNull();
     }

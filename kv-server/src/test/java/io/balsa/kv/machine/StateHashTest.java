@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Key;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Precondition;
@@ -35,7 +36,7 @@ class StateHashTest {
                     case 0 -> machine.applyNoOp(index);
                     case 1 ->
                         machine.applyMembership(
-                                index, bytes("m" + random.nextInt(3)), 1 + random.nextInt(CommandCodec.VERSION));
+                                index, bytes("m" + random.nextInt(3)), 1 + random.nextInt(CommandVersions.NEWEST));
                     default -> machine.apply(index, CommandCodec.encode(commands.next(index / 2)));
                 }
                 assertThat(machine.stateHash())
