@@ -1,6 +1,6 @@
 package io.balsa;
 
-import io.balsa.launch.ServerCommand;
+import io.balsa.launch.ServerOptions;
 import io.balsa.launch.ServerRunner;
 import io.balsa.server.Host;
 import io.balsa.server.NativeHeap;
@@ -51,9 +51,9 @@ public final class InProcess implements AutoCloseable {
     }
 
     private static ServerConfig parse(String... arguments) {
-        ServerCommand command = new ServerCommand();
-        new CommandLine(command).parseArgs(arguments);
-        return command.config();
+        ServerOptions options = new ServerOptions();
+        new CommandLine(options).parseArgs(arguments);
+        return options.config();
     }
 
     private static InProcess start(ServerConfig config, long memoryBytes) throws IOException {

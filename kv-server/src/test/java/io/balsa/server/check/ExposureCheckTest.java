@@ -2,7 +2,7 @@ package io.balsa.server.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.launch.ServerCommand;
+import io.balsa.launch.ServerOptions;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,12 @@ final class ExposureCheckTest {
         "--http 10.0.0.1:8081 --raft 10.0.0.1:9081 " + TLS + "--tls-ca a --tls-client-auth --tls-optional, 2"
     })
     void portIsReportedAsExposedIfRemotelyReachableWithoutAClientCertificate(String arguments, int ports) {
-        ServerCommand command = new ServerCommand();
-        new CommandLine(command)
+        ServerOptions options = new ServerOptions();
+        new CommandLine(options)
                 .parseArgs(Stream.concat(
                                 Stream.of("--id", "n1", "--data-dir", "d"),
                                 Arrays.stream(arguments.split(" ")).filter(word -> !word.isEmpty()))
                         .toArray(String[]::new));
-        assertThat(new ExposureCheck(command.config()).ports(false)).isEqualTo(ports);
+        assertThat(new ExposureCheck(options.config()).ports(false)).isEqualTo(ports);
     }
 }
