@@ -50,19 +50,23 @@ public final class HttpServer {
     private volatile @Nullable Channel acceptor;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
+        this(config, new Budgets(config.limits(), metrics), metrics, service);
+    }
+
+    /** Creates a server that shares its {@code budgets} with another port. */
+    public HttpServer(HttpConfig config, Budgets budgets, Metrics metrics, Service service) {
         this.config = config;
         this.metrics = metrics;
         this.service = service;
         this.port = config.port();
-        this.budgets = new Budgets(config.limits(), metrics);
+        this.budgets = budgets;
     }
 
     public ResponseMemory memory() {
         return budgets.memory();
     }
 
-    /** Returns the budgets, which the etcd port shares. */
-    public Budgets budgets() {
+    Budgets budgets() {
         return budgets;
     }
 

@@ -1,11 +1,9 @@
 package io.balsa.server;
 
-import io.balsa.api.Api;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.Backend;
 import io.balsa.etcd.EtcdPort;
 import io.balsa.etcd.cluster.MemberUrls;
-import io.balsa.http.HttpServer;
 import io.balsa.logging.ServerLog;
 import io.balsa.raft.NodeId;
 import io.balsa.server.cluster.TransportRemoteServers;
@@ -44,27 +42,26 @@ final class EtcdListener {
     Future<?> start(
             Vertx vertx,
             int eventLoops,
-            Api api,
-            HttpServer http,
+            ClientServices shared,
             @Nullable TlsPort tls,
             AuditLog audit,
             TcpTransport transport) {
         if (address == null) {
             return Future.succeededFuture();
         }
-        MemberUrls urls =
-                new MemberUrls(api.cluster().node(), url, member -> TransportRemoteServers.etcdUrl(transport, member));
+        MemberUrls urls = new MemberUrls(
+                shared.cluster().node(), url, member -> TransportRemoteServers.etcdUrl(transport, member));
         Backend backend = new Backend(
-                api.others().forwardingNode(),
-                api.cluster()::id,
-                () -> api.cluster().removedBy().get() != null,
-                api.lastTurnAgeMillis(),
-                api.watches(),
-                api.store(),
-                api.backups(),
-                api.others().forwardingTransfer(),
+                shared.forwardingNode(),
+                shared.cluster()::id,
+                () -> shared.cluster().removedBy().get() != null,
+                shared.lastTurnAgeMillis(),
+                shared.watches(),
+                shared.store(),
+                shared.backups(),
+                shared.forwardingTransfer(),
                 urls);
-        EtcdPort opened = new EtcdPort(backend, http.budgets(), tls, audit, api.metrics(), tokenSeconds);
+        EtcdPort opened = new EtcdPort(backend, shared.budgets(), tls, audit, shared.metrics(), tokenSeconds);
         port = opened;
         return opened.start(vertx, address, eventLoops)
                 .onSuccess(listening ->

@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.admission.Budgets;
 import io.balsa.admission.node.StoreView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ProbeService;
@@ -113,6 +114,7 @@ public final class Server implements AutoCloseable {
 
     private final RaftThread raftThread;
     private final VitalsMonitor vitals;
+    private final ClientServices shared;
     private final Api api;
     private final TransportRemoteServers.RequestHandler peerRequests = new TransportRemoteServers.RequestHandler();
     private final HttpServer http;
@@ -165,17 +167,16 @@ public final class Server implements AutoCloseable {
                 MESSAGE_BATCHES_MAX,
                 this::halt);
         vitals = vitalsMonitor();
-        api = api();
-        HttpConfig httpConfig =
-                HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes());
-        http = new HttpServer(httpConfig.withPerClient(config.perClient()), metrics, api);
+        HttpConfig httpConfig = HttpConfig.at(
+                        listeners.http().host(), listeners.http().port(), host.memoryBytes())
+                .withPerClient(config.perClient());
+        Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
+        ForwardingNode forwarding = openForwarding(node);
+        shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), metrics));
+        api = api(forwarding);
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString()));
-        http.useAuditLog(audit);
-        TlsPort https = tls.http();
-        if (https != null) {
-            http.useTls(https);
-        }
+        http = httpServer(httpConfig);
         etcd = new EtcdListener(config, listeners.etcd());
         ExposureCheck exposure = new ExposureCheck(config);
         exposure.warn(config);
@@ -200,7 +201,7 @@ public final class Server implements AutoCloseable {
     }
 
     private long queuedResultBytes() {
-        return http.memory().queuedBytes();
+        return shared.budgets().memory().queuedBytes();
     }
 
     private void registerMetrics(int quarantineCount, ExposureCheck exposure) {
@@ -250,40 +251,65 @@ public final class Server implements AutoCloseable {
         return config.access().authEnabled() ? new AuthenticationGuard(joined) : joined;
     }
 
-    private Api api() {
-        Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
+    private ForwardingNode openForwarding(Node node) {
         TcpTransport transport = peers.transport();
         transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
-        ForwardingNode forwarding = closeStack.closeLater(new ForwardingNode(
+        return closeStack.closeLater(new ForwardingNode(
                 node,
                 transport.thread(),
                 raftThread.stallGuard(),
                 transport::linkTo,
                 () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
-        return new Api(
+    }
+
+    private ClientServices clientServices(Node node, ForwardingNode forwarding, Budgets budgets) {
+        return new ClientServices(
                 new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy, vitals::vitals),
+                guarded(forwarding),
+                new RaftLeaderTransfer(vertx, forwarding, true),
+                raftThread::lastTurnAgeMillis,
+                watches,
+                new StoreView(this::storeSizes, spaceMonitor)
+                        .withQuotaBytes(config.store().space().quotaBytes())
+                        .withMinFreeBytes(config.store().space().minFreeBytes()),
+                new StoreBackups(store),
+                budgets,
+                metrics);
+    }
+
+    private HttpServer httpServer(HttpConfig httpConfig) {
+        HttpServer server = new HttpServer(httpConfig, shared.budgets(), metrics, api);
+        server.useAuditLog(audit);
+        TlsPort https = tls.http();
+        if (https != null) {
+            server.useTls(https);
+        }
+        return server;
+    }
+
+    private Api api(ForwardingNode forwarding) {
+        return new Api(
+                shared.cluster(),
                 new LocalSettings(
                         store.directory().id(),
                         config.access().authEnabled(),
                         tls::expiry,
                         listeners.raftAddress().toString(),
                         config.sharedSettings()),
-                new StoreView(this::storeSizes, spaceMonitor)
-                        .withQuotaBytes(config.store().space().quotaBytes())
-                        .withMinFreeBytes(config.store().space().minFreeBytes()),
+                shared.store(),
                 new RaftLeaderTransfer(vertx, forwarding, false),
                 new TransportMemberProbe(peers.transport()),
-                raftThread::lastTurnAgeMillis,
+                shared.lastTurnAgeMillis(),
                 new StartupReplay(raftThread.status()),
                 new TransportJournals(leadership.journal(), peers.transport()),
                 new TransportRemoteServers(
-                        transport,
+                        peers.transport(),
                         vitals.reports()::recent,
-                        guarded(forwarding),
-                        new RaftLeaderTransfer(vertx, forwarding, true)),
+                        shared.forwardingNode(),
+                        shared.forwardingTransfer()),
                 metrics,
                 watches,
-                new StoreBackups(store),
+                shared.backups(),
                 version());
     }
 
@@ -326,7 +352,7 @@ public final class Server implements AutoCloseable {
         http.serveWritesOn(transport.context());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
-        await(etcd.start(vertx, EVENT_LOOPS, api, http, tls.http(), audit, transport), START_SECONDS_MAX);
+        await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
         vitals.start(
                 vertx,

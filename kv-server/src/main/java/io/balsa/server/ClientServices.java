@@ -1,0 +1,29 @@
+package io.balsa.server;
+
+import io.balsa.admission.Budgets;
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
+import io.balsa.api.support.ClusterView;
+import io.balsa.backup.Backups;
+import io.balsa.metrics.Metrics;
+import io.balsa.node.Node;
+import io.balsa.watch.Watches;
+import java.util.function.LongSupplier;
+
+/**
+ * The components that the HTTP port and the etcd port share.
+ *
+ * @param forwardingNode this server's node, wrapped so that it forwards writes to the leader
+ * @param forwardingTransfer transfers leadership, also from a follower
+ * @param lastTurnAgeMillis returns how long ago the Raft thread finished its last turn
+ */
+record ClientServices(
+        ClusterView cluster,
+        Node forwardingNode,
+        LeaderTransfer forwardingTransfer,
+        LongSupplier lastTurnAgeMillis,
+        Watches watches,
+        StoreView store,
+        Backups backups,
+        Budgets budgets,
+        Metrics metrics) {}
