@@ -19,7 +19,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.balsa.client.internal.support.Utf8;
-import io.balsa.node.SocketFailure;
 import io.balsa.node.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -197,7 +196,6 @@ class TidyTest {
                                 "io.balsa.text..",
                                 "io.balsa.tls..",
                                 "io.balsa.logging..")))
-                        .and(not(equivalentTo(SocketFailure.class)))
                         .and(not(equivalentTo(Utf8.class))))
                 .check(CLASSES);
         noClasses()

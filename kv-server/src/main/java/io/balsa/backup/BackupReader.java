@@ -1,6 +1,6 @@
 package io.balsa.backup;
 
-import io.balsa.node.SnapshotDecoder;
+import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.state.SnapshotChanges;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   {"balsa":"backup","format":1,"cluster":"kon-tiki","index":57,"time":"2027-01-02T03:04:05Z"}\n
- *   length:4 | chunk     repeated for each snapshot chunk (see node/SnapshotEncoder)
+ *   length:4 | chunk     repeated for each snapshot chunk (see snapshot/SnapshotEncoder)
  *   0:4
  *   padding | SHA-256    only from the etcd port (see BackupTrailer)
  * </pre>

@@ -3,7 +3,6 @@ package io.balsa.forward;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Node;
 import io.balsa.node.WriteRequest;
-import io.balsa.node.WriteResultCodec;
 import java.io.DataInputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;

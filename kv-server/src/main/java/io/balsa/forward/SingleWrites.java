@@ -5,7 +5,6 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
-import io.balsa.node.WriteResultCodec;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;

@@ -14,7 +14,6 @@ import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
-import io.balsa.node.WriteResultCodec;
 import io.balsa.node.WriteWeight;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;

@@ -2,13 +2,13 @@ package io.balsa.storage;
 
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
-import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
 import io.balsa.node.VoterRecorder;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
+import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IdentityVoterRecorder;
 import io.balsa.storage.datadir.IncompleteMarker;

@@ -1,8 +1,8 @@
 package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
+import io.balsa.logging.SocketFailure;
 import io.balsa.node.PeerLink;
-import io.balsa.node.SocketFailure;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;

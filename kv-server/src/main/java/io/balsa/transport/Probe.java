@@ -1,6 +1,6 @@
 package io.balsa.transport;
 
-import io.balsa.node.SocketFailure;
+import io.balsa.logging.SocketFailure;
 import io.balsa.raft.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

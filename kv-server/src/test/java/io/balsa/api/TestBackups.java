@@ -1,7 +1,7 @@
 package io.balsa.api;
 
 import io.balsa.backup.Backups;
-import io.balsa.node.SnapshotEncoder;
+import io.balsa.snapshot.SnapshotEncoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.balsa.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.FuzzTest;
-import io.balsa.node.SnapshotEncoder;
+import io.balsa.snapshot.SnapshotEncoder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

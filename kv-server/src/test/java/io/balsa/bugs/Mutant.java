@@ -35,6 +35,7 @@ final class Mutant {
     private static final List<String> RELOADED_PACKAGES = List.of(
             "io.balsa.raft.",
             "io.balsa.node.",
+            "io.balsa.snapshot.",
             "io.balsa.leadership.",
             "io.balsa.kv.",
             "io.balsa.watch.",

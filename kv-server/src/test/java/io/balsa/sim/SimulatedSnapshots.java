@@ -4,14 +4,14 @@ import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.MemoryState;
 import io.balsa.node.Input;
-import io.balsa.node.SnapshotDecoder;
-import io.balsa.node.SnapshotEncoder;
 import io.balsa.node.Snapshots;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTask;
 import io.balsa.raft.SnapshotTransferId;
+import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.snapshot.SnapshotEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

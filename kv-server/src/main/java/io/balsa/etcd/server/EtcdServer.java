@@ -1,7 +1,7 @@
 package io.balsa.etcd.server;
 
 import io.balsa.etcd.rpc.Service;
-import io.balsa.node.SocketFailure;
+import io.balsa.logging.SocketFailure;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

@@ -1,6 +1,5 @@
 package io.balsa.storage.state;
 
-import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.Snapshots;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Check;
@@ -9,6 +8,7 @@ import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTask;
 import io.balsa.raft.SnapshotTransferId;
+import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

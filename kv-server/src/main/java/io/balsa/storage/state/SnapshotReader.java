@@ -1,8 +1,8 @@
 package io.balsa.storage.state;
 
-import io.balsa.node.SnapshotEncoder;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
+import io.balsa.snapshot.SnapshotEncoder;
 import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.balsa.storage.state;
 
-import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
+import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.FileBlocks;

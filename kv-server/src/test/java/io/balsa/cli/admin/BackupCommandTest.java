@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.backup.BackupHead;
 import io.balsa.cli.Terminal;
-import io.balsa.node.SnapshotEncoder;
+import io.balsa.snapshot.SnapshotEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,7 +1,10 @@
-package io.balsa.node;
+package io.balsa.forward;
 
 import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.OutcomeCodec;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   text        length:2 | ASCII
  * </pre>
  */
-public final class WriteResultCodec {
+final class WriteResultCodec {
     private static final byte APPLIED = 1;
     private static final byte NOT_APPLIED = 2;
     private static final byte UNKNOWN = 3;
@@ -33,7 +36,7 @@ public final class WriteResultCodec {
 
     private WriteResultCodec() {}
 
-    public static byte[] encode(WriteResult result) {
+    static byte[] encode(WriteResult result) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Denied denied) {
@@ -77,7 +80,7 @@ public final class WriteResultCodec {
      * Decodes the output of {@link #encode}. Throws IllegalArgumentException if it is malformed or uses a format of a
      * newer release.
      */
-    public static WriteResult decode(byte[] bytes) {
+    static WriteResult decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             byte kind = in.readByte();
             return switch (kind) {

@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.snapshot;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.logging;
 
 import java.util.regex.Pattern;
 

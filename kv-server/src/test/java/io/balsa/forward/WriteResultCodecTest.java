@@ -1,9 +1,12 @@
-package io.balsa.node;
+package io.balsa.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.Outcome;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.node;
+package io.balsa.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
