@@ -115,7 +115,7 @@ final class RevisionOptions {
      * on.
      */
     Optional<String> etcdAdvice(KvStateMachine old) {
-        return keepsShort || !old.history().enabled() || old.revision() >= FIRST_SHORT_REVISION_MAX
+        return keepsShort || !old.history().status().enabled() || old.revision() >= FIRST_SHORT_REVISION_MAX
                 ? Optional.empty()
                 : Optional.of(
                         "Note: by default, new revisions have 16 digits. If this cluster serves etcd clients that print only 14, such as"

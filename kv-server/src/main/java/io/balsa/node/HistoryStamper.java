@@ -38,7 +38,7 @@ final class HistoryStamper {
 
     /** Makes times begin without waiting for a write, so that the revision before that write can be found by time. */
     void tick() {
-        if (stateMachine.awaitsFirstStamp()) {
+        if (stateMachine.history().awaitsFirstStamp()) {
             stampIfDue();
         }
     }
@@ -55,11 +55,12 @@ final class HistoryStamper {
             pendingIndex = raft.lastLog().index();
         }
         boolean caughtUp = stateMachine.lastApplied() >= pendingIndex;
-        if (caughtUp && !stateMachine.isHistoryEnabled()) {
+        if (caughtUp && !stateMachine.history().isEnabled()) {
             return null;
         }
         long now = wallClock.getAsLong();
-        boolean due = Math.abs(now - stampedMillis) >= INTERVAL_MILLIS || (caughtUp && stateMachine.awaitsFirstStamp());
+        boolean due = Math.abs(now - stampedMillis) >= INTERVAL_MILLIS
+                || (caughtUp && stateMachine.history().awaitsFirstStamp());
         if (!due || now <= 0) {
             return null;
         }

@@ -35,7 +35,7 @@ final class HistoryTrimmer {
             proposedIndex = 0;
             return;
         }
-        long interval = stateMachine.millisBetweenTrims();
+        long interval = stateMachine.history().millisBetweenTrims();
         if (interval == Long.MAX_VALUE) {
             elapsedMillis = 0;
             return;
@@ -43,8 +43,9 @@ final class HistoryTrimmer {
         // Each trim command advances the clock that measures the age of history. Advance it by at most one trim
         // interval, because a larger jump would make recent changes expire early.
         elapsedMillis = (int) Math.min(elapsedMillis + Timeouts.TICK_MILLIS, interval);
-        int reported = (int) Math.min(elapsedMillis, stateMachine.millisUntilCurrentChangesExpire());
-        if (((elapsedMillis >= interval && reported > 0) || stateMachine.hasHistoryToDrop())
+        int reported = (int) Math.min(elapsedMillis, stateMachine.history().millisUntilCurrentChangesExpire());
+        if (((elapsedMillis >= interval && reported > 0)
+                        || stateMachine.history().hasChangesToDrop())
                 && stateMachine.lastApplied() >= proposedIndex
                 && raft.propose(CommandCodec.encode(new HistoryCommand.Trim(reported)))
                         instanceof Proposal.Accepted trim) {

@@ -100,7 +100,7 @@ public record NodeStatus(
                     machine.leases(),
                     machine.leasesExpired(),
                     machine.fencesRejected(),
-                    machine.history());
+                    machine.history().status());
         }
     }
 

@@ -155,7 +155,7 @@ final class ReadyReads {
         }
         scanning &= first != null && first.equals(scans.queue.peek());
         if (firstOfHistory != null && !firstOfHistory.equals(history.queue.peek())) {
-            stateMachine.abandonHistoryQuery();
+            stateMachine.history().abandonQuery();
         }
     }
 }

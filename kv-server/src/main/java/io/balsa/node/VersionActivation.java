@@ -80,7 +80,7 @@ final class VersionActivation {
     private boolean needsEmptyRevision(ByteBuffer command) {
         return command.equals(ENABLE_FOR_ETCD)
                 && stateMachine.revision() > 0
-                && !stateMachine.history().hasChangesOf(stateMachine.revision())
+                && !stateMachine.history().status().hasChangesOf(stateMachine.revision())
                 && allSupport(CommandCodec.version(ADVANCE_FOR_ETCD));
     }
 
@@ -106,7 +106,8 @@ final class VersionActivation {
         try {
             return command.remaining() < LARGE_COMMAND_BYTES
                     && CommandCodec.decode(command).unwrapped() instanceof HistoryCommand.Enable enable
-                    && (enable.equals(new HistoryCommand.Enable(0, 0)) || !stateMachine.isHistoryEnabled());
+                    && (enable.equals(new HistoryCommand.Enable(0, 0))
+                            || !stateMachine.history().isEnabled());
         } catch (MalformedCommandException changesNothing) {
             return false;
         }
@@ -121,7 +122,7 @@ final class VersionActivation {
 
     /** Resumes the times in history after a restore, which lowers the command version. */
     void resumeHistoryTimes() {
-        if (stateMachine.hasInterruptedTimes() && canSwitchTo(CommandVersions.HISTORY_TIMES)) {
+        if (stateMachine.history().hasInterruptedTimes() && canSwitchTo(CommandVersions.HISTORY_TIMES)) {
             raft.changeMembership(
                     new MembershipChange.RequireCommandVersion(CommandVersions.HISTORY_TIMES),
                     MembershipChange.ANY_REVISION);

@@ -41,7 +41,7 @@ public final class RandomCommands {
         };
     }
 
-    /** Returns a command on a small set of keys and leases, so that low {@code LeaseLimits} are reached. */
+    /** Returns a command on a small set of keys and leases, so that low {@code StateLimits} are reached. */
     public Command crowding(long revision) {
         long lease = lease(revision);
         Command put = new Command.Put(Key.of("n" + random.nextInt(6)), value(), Precondition.NONE, false);

@@ -127,7 +127,7 @@ final class HistoryStamperTest {
         assertThat(timeOf(write(PUT))).isEqualTo(START);
         wallMillis += 2 * HOUR;
         assertThat(timeOf(write(PUT))).isEqualTo(START + HOUR);
-        assertThat(machine.history().oldestRevision())
+        assertThat(machine.history().status().oldestRevision())
                 .as("a jump expires nothing")
                 .isZero();
     }

@@ -86,19 +86,19 @@ final class HistoryTurnsTest {
         run(put(KEY, 2));
 
         pass(1_000);
-        assertThat(machine.history().oldestRevision()).isZero();
+        assertThat(machine.history().status().oldestRevision()).isZero();
         pass(500);
-        assertThat(machine.history().oldestRevision()).isEqualTo(1);
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(1);
 
         pass(2_000);
         long index = log.last().index();
         pass(20_000);
         assertThat(log.last().index()).isEqualTo(index);
-        assertThat(machine.history().hasChangesOf(2)).isTrue();
+        assertThat(machine.history().status().hasChangesOf(2)).isTrue();
 
         run(put(KEY, 3));
         pass(500);
-        assertThat(machine.history().oldestRevision()).isEqualTo(2);
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(2);
     }
 
     @Test
@@ -107,7 +107,7 @@ final class HistoryTurnsTest {
         run(write(new HistoryCommand.EnableForEtcd()), write(new HistoryCommand.EnableForEtcd()));
 
         assertThat(machine.revision()).isEqualTo(2);
-        assertThat(machine.history().hasChangesOf(2)).isTrue();
+        assertThat(machine.history().status().hasChangesOf(2)).isTrue();
     }
 
     @Test
@@ -147,6 +147,6 @@ final class HistoryTurnsTest {
 
         run(write(new HistoryCommand.Disable()));
         pass(1_000);
-        assertThat(machine.history().bytes()).isZero();
+        assertThat(machine.history().status().bytes()).isZero();
     }
 }

@@ -179,7 +179,7 @@ final class SimulatedWatches {
         @Override
         public void compacted(long oldest) {
             simulation.count("watch position compacted");
-            HistoryStatus history = Objects.requireNonNull(machine).history();
+            HistoryStatus history = Objects.requireNonNull(machine).history().status();
             SimulationFailure.require(
                     hasDiverged() || !history.enabled() || watcher.position() < history.changesAfter(),
                     "HistoryIsKept",

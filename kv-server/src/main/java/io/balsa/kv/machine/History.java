@@ -337,12 +337,12 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         return Math.min(TRIM_INTERVAL_MILLIS_MAX, ageMillisMax / TRIMS_PER_AGE_LIMIT);
     }
 
-    /** See {@link KvStateMachine#millisBetweenTrims}. */
+    /** See {@link HistoryView#millisBetweenTrims}. */
     long millisBetweenTrims() {
         return blocks.isEmpty() ? Long.MAX_VALUE : trimIntervalMillis();
     }
 
-    /** See {@link KvStateMachine#millisUntilCurrentChangesExpire}. */
+    /** See {@link HistoryView#millisUntilCurrentChangesExpire}. */
     long millisUntilCurrentChangesExpire() {
         HistoryBlocks.Block first =
                 changesAfter() < revision.last() ? blocks.firstClosedReaching(revision.last()) : null;

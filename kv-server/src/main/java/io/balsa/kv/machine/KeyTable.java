@@ -158,7 +158,7 @@ final class KeyTable {
                 puts.merge(next.lease(), 1, Integer::sum);
             }
         }
-        int max = leases.limits().keys();
+        int max = leases.limits().keysPerLease();
         for (Map.Entry<Long, Integer> target : puts.entrySet()) {
             StoredLease lease = leases.find(target.getKey());
             if (lease != null
@@ -191,8 +191,8 @@ final class KeyTable {
         }
         boolean isNew = current == null || current.lease() != lease;
         boolean isFullOfLongKeys = key.isLong() && leases.longKeyBytes(found) >= LeaseCommand.LONG_KEY_BYTES_MAX;
-        return isNew && (isFullOfLongKeys || found.keys() >= leases.limits().keys())
-                ? new Outcome.LeasesFull(revision.last(), leases.limits().keys(), true)
+        return isNew && (isFullOfLongKeys || found.keys() >= leases.limits().keysPerLease())
+                ? new Outcome.LeasesFull(revision.last(), leases.limits().keysPerLease(), true)
                 : null;
     }
 

@@ -6,7 +6,6 @@ import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
 import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
-import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
@@ -50,7 +49,7 @@ public final class KvStateMachine {
     private final IdempotencyTable idempotency;
     private final AccessTable access;
     private final History history;
-    private final HistoryQueries historyQueries;
+    private final HistoryView historyView;
     private final PendingSteps pending = new PendingSteps();
     private final ChangeListener changes;
     private long fencesRejected;
@@ -65,41 +64,19 @@ public final class KvStateMachine {
      * @param changes receives the state's current revision immediately, and every change afterwards
      */
     public KvStateMachine(State state, ChangeListener changes) {
-        this(state, changes, IDEMPOTENCY_RECORDS_MAX, IDEMPOTENCY_BYTES_MAX);
+        this(state, changes, StateLimits.DEFAULT);
     }
 
-    KvStateMachine(State state, int idempotencyRecordsMax, long idempotencyBytesMax) {
-        this(state, ChangeListener.NONE, idempotencyRecordsMax, idempotencyBytesMax);
-    }
-
-    KvStateMachine(State state, ChangeListener changes, int idempotencyRecordsMax, long idempotencyBytesMax) {
-        this(state, changes, idempotencyRecordsMax, idempotencyBytesMax, LeaseLimits.DEFAULT);
-    }
-
-    KvStateMachine(
-            State state,
-            ChangeListener changes,
-            int idempotencyRecordsMax,
-            long idempotencyBytesMax,
-            LeaseLimits leaseLimits) {
-        this(state, changes, idempotencyRecordsMax, idempotencyBytesMax, leaseLimits, History.ENTRY_BYTES_MAX);
-    }
-
-    KvStateMachine(
-            State stored,
-            ChangeListener changes,
-            int idempotencyRecordsMax,
-            long idempotencyBytesMax,
-            LeaseLimits leaseLimits,
-            long historyEntryBytesMax) {
+    KvStateMachine(State stored, ChangeListener changes, StateLimits limits) {
         this.state = new MeteredState(stored);
         this.changes = changes;
         this.records = new Records(state);
         this.revision = new Revision(records);
         this.rules = new VersionRules(records);
-        this.leaseTable = new LeaseTable(records, state, leaseLimits, rules);
-        this.history = new History(records, state, revision, rules, historyEntryBytesMax);
-        this.historyQueries = new HistoryQueries(state, history, revision, leaseTable);
+        this.leaseTable = new LeaseTable(records, state, limits, rules);
+        this.history = new History(records, state, revision, rules, limits.historyEntryBytes());
+        HistoryQueries historyQueries = new HistoryQueries(state, history, revision, leaseTable);
+        this.historyView = new HistoryView(history, historyQueries);
         ChangeRecorder recorder = new ChangeRecorder(changes, history, pending);
         this.locks = new LockTable(records, leaseTable, recorder);
         this.access = new AccessTable(records, state, revision, rules);
@@ -116,7 +93,8 @@ public final class KvStateMachine {
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(state, keys, history, revision);
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
-        this.idempotency = new IdempotencyTable(records, revision, rules, idempotencyRecordsMax, idempotencyBytesMax);
+        this.idempotency =
+                new IdempotencyTable(records, revision, rules, limits.idempotencyRecords(), limits.idempotencyBytes());
         reload();
     }
 
@@ -319,11 +297,6 @@ public final class KvStateMachine {
         return queries.slice(query, workMax);
     }
 
-    /** Discards the progress of a history query that stopped at its work limit and will not be resumed. */
-    public void abandonHistoryQuery() {
-        historyQueries.abandon();
-    }
-
     /**
      * Looks up the outcome of an earlier attempt at this idempotent command, as of {@link #lastApplied}.
      *
@@ -357,22 +330,8 @@ public final class KvStateMachine {
         return revision.last();
     }
 
-    public HistoryStatus history() {
-        return history.status();
-    }
-
-    public boolean isHistoryEnabled() {
-        return history.isEnabled();
-    }
-
-    /** Returns whether history is on, but records no times until a {@link HistoryCommand.Stamp} is applied. */
-    public boolean awaitsFirstStamp() {
-        return history.isEnabled() && !history.times.hasBegun();
-    }
-
-    /** Returns whether this state was restored from one that recorded times, and has not had a stamp since. */
-    public boolean hasInterruptedTimes() {
-        return history.times.isInterrupted();
+    public HistoryView history() {
+        return historyView;
     }
 
     /**
@@ -383,27 +342,6 @@ public final class KvStateMachine {
         return history.overhead.isCounted()
                 ? CommandVersions.HISTORY_OVERHEAD
                 : Tables.dataVersion(key -> state.get(key) != null);
-    }
-
-    /**
-     * Returns how often the leader must propose {@link HistoryCommand.Trim}; {@link Long#MAX_VALUE} while history is
-     * empty.
-     */
-    public long millisBetweenTrims() {
-        return history.millisBetweenTrims();
-    }
-
-    /**
-     * Returns the time left until the changes of the current revision exceed the history's age limit. This time passes
-     * only as {@link HistoryCommand.Trim} commands advance the history's clock.
-     */
-    public long millisUntilCurrentChangesExpire() {
-        return history.millisUntilCurrentChangesExpire();
-    }
-
-    /** Returns whether a {@link HistoryCommand.Trim} would remove something now. */
-    public boolean hasHistoryToDrop() {
-        return history.hasBlockToDrop();
     }
 
     public long leases() {

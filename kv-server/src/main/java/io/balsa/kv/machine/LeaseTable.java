@@ -36,7 +36,7 @@ final class LeaseTable {
 
     private final Records records;
     private final MeteredState state;
-    private final LeaseLimits limits;
+    private final StateLimits limits;
     private final VersionRules rules;
 
     /**
@@ -59,14 +59,14 @@ final class LeaseTable {
 
     private @Nullable String ownerOfNewLeases;
 
-    LeaseTable(Records records, MeteredState state, LeaseLimits limits, VersionRules rules) {
+    LeaseTable(Records records, MeteredState state, StateLimits limits, VersionRules rules) {
         this.records = records;
         this.state = state;
         this.limits = limits;
         this.rules = rules;
     }
 
-    LeaseLimits limits() {
+    StateLimits limits() {
         return limits;
     }
 

@@ -80,7 +80,7 @@ class HistoryLimitsTest {
         assertThat(machine.stateHash()).isEqualTo(hash);
         assertThat(state.size()).as("the revision and the hash").isEqualTo(2);
         assertThat(machine.dataVersion()).isEqualTo(5);
-        assertThat(machine.millisBetweenTrims()).isEqualTo(Long.MAX_VALUE);
+        assertThat(machine.history().millisBetweenTrims()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -137,9 +137,9 @@ class HistoryLimitsTest {
         for (int i = 0; i < 5_000; i++) {
             put("k" + i, 100);
             delete("k" + i);
-            assertThat(machine.history().bytes()).isLessThanOrEqualTo(64 << 10);
+            assertThat(machine.history().status().bytes()).isLessThanOrEqualTo(64 << 10);
         }
-        assertThat(machine.history().bytes()).isGreaterThan(56 << 10);
+        assertThat(machine.history().status().bytes()).isGreaterThan(56 << 10);
         assertThat(historyRecords()).isLessThan(300);
     }
 
@@ -149,15 +149,15 @@ class HistoryLimitsTest {
         long first = put("a", 1);
         long second = put("a", 2);
         for (int i = 0; i < 10; i++) {
-            apply(new HistoryCommand.Trim((int) machine.millisBetweenTrims()));
+            apply(new HistoryCommand.Trim((int) machine.history().millisBetweenTrims()));
             machine.reload();
         }
         assertThat(get("a", first)).isNotNull();
-        assertThat(machine.history().oldestAgeMillis()).isEqualTo(60_000);
+        assertThat(machine.history().status().oldestAgeMillis()).isEqualTo(60_000);
 
-        apply(new HistoryCommand.Trim((int) machine.millisBetweenTrims()));
+        apply(new HistoryCommand.Trim((int) machine.history().millisBetweenTrims()));
 
-        assertThat(machine.history().oldestRevision()).isEqualTo(second);
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(second);
         assertThat(get("a", second)).isNotNull();
         assertThat(historyRecords()).isZero();
     }
@@ -169,15 +169,15 @@ class HistoryLimitsTest {
             put("a", 50_000);
         }
         apply(new HistoryCommand.Enable(1 << 20, 0));
-        long before = machine.history().bytes();
+        long before = machine.history().status().bytes();
         put("a", 50_000);
-        assertThat(machine.history().bytes()).isBetween(before - 200_000, before);
+        assertThat(machine.history().status().bytes()).isBetween(before - 200_000, before);
         int trims = 0;
-        for (; machine.hasHistoryToDrop(); trims++) {
+        for (; machine.history().hasChangesToDrop(); trims++) {
             apply(new HistoryCommand.Trim(0));
         }
         assertThat(trims).isGreaterThan(5);
-        assertThat(machine.history().bytes()).isBetween(900_000L, 1L << 20);
+        assertThat(machine.history().status().bytes()).isBetween(900_000L, 1L << 20);
     }
 
     @Test
@@ -193,7 +193,7 @@ class HistoryLimitsTest {
         assertThat(apply(new Command.DeleteRange(ALL, 100))).isEqualTo(new Outcome.Deleted(21, 20, null));
 
         assertThat(read(20, page(null))).isEqualTo(new QueryResult.NoHistory(21, Reason.COMPACTED, 21));
-        assertThat(machine.history().bytes()).isLessThanOrEqualTo(History.ENTRY_BYTES_MAX);
+        assertThat(machine.history().status().bytes()).isLessThanOrEqualTo(History.ENTRY_BYTES_MAX);
         ring.publish(21);
         List<Boolean> known = new ArrayList<>();
         while (reader.next(ring.end())) {
@@ -253,8 +253,8 @@ class HistoryLimitsTest {
 
         assertThat(historyRecords()).isZero();
         assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
-        assertThat(machine.history().bytesMax()).isEqualTo(1 << 20);
-        assertThat(machine.history().ageMillisMax()).isEqualTo(5_000);
+        assertThat(machine.history().status().bytesMax()).isEqualTo(1 << 20);
+        assertThat(machine.history().status().ageMillisMax()).isEqualTo(5_000);
         assertThat(read(old, page(null))).isEqualTo(new QueryResult.NoHistory(1_000, Reason.COMPACTED, 1_000));
         delete("b");
         assertThat(get("b", 1_000)).isNotNull();
@@ -316,18 +316,18 @@ class HistoryLimitsTest {
             apply(new HistoryCommand.Freeze());
             machine.reload();
             deleted = delete("k" + i);
-            assertThat(machine.history().bytes()).isLessThanOrEqualTo(History.FROZEN_SLACK_BYTES);
+            assertThat(machine.history().status().bytes()).isLessThanOrEqualTo(History.FROZEN_SLACK_BYTES);
         }
         assertThat(get("k15", deleted - 5))
                 .as("recent deletes are still recorded")
                 .isNotNull();
 
-        long oldest = machine.history().oldestRevision();
+        long oldest = machine.history().status().oldestRevision();
         put("a", 1);
         for (int i = 20; i < 30; i++) {
             delete("k" + i);
         }
-        assertThat(machine.history().oldestRevision()).isEqualTo(oldest);
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(oldest);
     }
 
     @Test
@@ -347,7 +347,7 @@ class HistoryLimitsTest {
         machine.resetForNewCluster(1_000, true, () -> {});
         assertThat(changesAfter(999)).isEqualTo(new QueryResult.Changes(1_000, List.of(), 1_000, 0));
         assertThat(changesAfter(998)).isInstanceOf(QueryResult.NoHistory.class);
-        assertThat(machine.history().oldestRevision()).isEqualTo(1_000);
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(1_000);
 
         machine.resetForNewCluster(2_000, false, () -> {});
         assertThat(changesAfter(1_999)).isInstanceOf(QueryResult.NoHistory.class);
@@ -415,8 +415,8 @@ class HistoryLimitsTest {
         requireVersion(8);
         createAndDeleteLongKeys(1_000, 2_000);
 
-        assertThat(storedBytes()).isBetween(700_000L, machine.history().bytes());
-        assertThat(machine.history().bytes()).isLessThanOrEqualTo(1 << 20);
+        assertThat(storedBytes()).isBetween(700_000L, machine.history().status().bytes());
+        assertThat(machine.history().status().bytes()).isLessThanOrEqualTo(1 << 20);
     }
 
     @Test
@@ -432,12 +432,13 @@ class HistoryLimitsTest {
                 default ->
                     assertThat(random.nextBoolean() ? put(key, 1) : delete(key)).isEqualTo(machine.revision());
             }
-            assertThat(new KvStateMachine(state).history()).isEqualTo(machine.history());
+            assertThat(new KvStateMachine(state).history().status())
+                    .isEqualTo(machine.history().status());
         }
         apply(new HistoryCommand.Disable());
 
         assertThat(storedBytes()).isZero();
-        assertThat(machine.history().bytes()).isZero();
+        assertThat(machine.history().status().bytes()).isZero();
     }
 
     @Test
@@ -462,7 +463,7 @@ class HistoryLimitsTest {
             flushed.add(state.crash());
         });
 
-        assertThat(machine.history().bytes()).isZero();
+        assertThat(machine.history().status().bytes()).isZero();
         assertThat(storedBytes()).isZero();
         assertThat(machine.dataVersion()).isEqualTo(8);
         assertThat(machine.query(new Query.Count(ALL, 10))).isEqualTo(new QueryResult.Count(100_000, 1, false));

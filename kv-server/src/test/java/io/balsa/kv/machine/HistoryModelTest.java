@@ -109,14 +109,11 @@ class HistoryModelTest {
             this.etcdCommands = withEtcd ? new RandomEtcdCommands(random, "n", true) : null;
             this.roomy = roomy;
             long entryBytesMax = roomy ? History.ENTRY_BYTES_MAX : random.nextBoolean() ? 4_000 : 60_000;
-            machine = new KvStateMachine(state, ring, ATTEMPTS_MAX, Long.MAX_VALUE, LeaseLimits.DEFAULT, entryBytesMax);
-            steady = new KvStateMachine(
-                    new MemoryState(),
-                    new ChangeLog(1 << 10),
-                    ATTEMPTS_MAX,
-                    Long.MAX_VALUE,
-                    LeaseLimits.DEFAULT,
-                    entryBytesMax);
+            StateLimits limits = StateLimits.DEFAULT
+                    .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
+                    .withHistoryEntryBytes(entryBytesMax);
+            machine = new KvStateMachine(state, ring, limits);
+            steady = new KvStateMachine(new MemoryState(), new ChangeLog(1 << 10), limits);
             model.revisionEnds = this::keepCopy;
         }
 
@@ -146,7 +143,7 @@ class HistoryModelTest {
                 }
             }
             apply(new HistoryCommand.Disable());
-            while (machine.millisBetweenTrims() != Long.MAX_VALUE) {
+            while (machine.history().millisBetweenTrims() != Long.MAX_VALUE) {
                 apply(new HistoryCommand.Trim(0));
             }
             state.scan(new byte[1], null, false, (key, value) -> {
@@ -169,7 +166,7 @@ class HistoryModelTest {
                 return new HistoryCommand.Stamp(someTime());
             }
             int kind = random.nextInt(200);
-            if (kind < (machine.history().enabled() ? 2 : 20)) {
+            if (kind < (machine.history().status().enabled() ? 2 : 20)) {
                 return roomy
                         ? kind % 2 == 0 ? new HistoryCommand.Enable(0, 0) : new HistoryCommand.AdvanceForEtcd()
                         : new HistoryCommand.Enable(1L << random.nextInt(8, 17), random.nextInt(3) * 1_000L);
@@ -204,8 +201,9 @@ class HistoryModelTest {
         private void apply(Command command) {
             ByteBuffer bytes = CommandCodec.encode(command);
             long index = machine.lastApplied() + 1;
-            long bytesBefore = machine.history().bytes();
-            model.history.oldestWithinLimits = roomy ? 0 : machine.history().oldestRevision();
+            long bytesBefore = machine.history().status().bytes();
+            model.history.oldestWithinLimits =
+                    roomy ? 0 : machine.history().status().oldestRevision();
             while (!machine.prepare(bytes, 1)) {
                 seen.add("read ahead");
             }
@@ -233,7 +231,7 @@ class HistoryModelTest {
         }
 
         private void checkStatus(long bytesBefore) {
-            HistoryStatus status = machine.history();
+            HistoryStatus status = machine.history().status();
             HistoryStatus expected = model.history.status();
             assertThat(status.oldestRevision()).isBetween(expected.oldestRevision(), model.revision());
             // Only the open block can exceed the limit, along with the marks of its changes.
@@ -247,7 +245,7 @@ class HistoryModelTest {
 
         /** Prefers the edges of history. */
         private long someRevision() {
-            long oldest = machine.history().oldestRevision();
+            long oldest = machine.history().status().oldestRevision();
             return switch (random.nextInt(8)) {
                 case 0 -> Math.max(0, oldest - 1);
                 case 1, 2 -> oldest;
@@ -271,7 +269,7 @@ class HistoryModelTest {
                 }
                 result = machine.querySlice(query, workMax);
             }
-            HistoryStatus status = machine.history();
+            HistoryStatus status = machine.history().status();
             long oldest = query instanceof Query.Changes ? status.changesAfter() : status.oldestRevision();
             boolean isFuture = revision > model.revision() && !(query instanceof Query.Changes);
             if (status.enabled() && revision >= oldest && !isFuture) {
@@ -339,7 +337,7 @@ class HistoryModelTest {
 
         /** A change that has left the history may have lost its time, but must not get another. */
         private void checkTime(long revision, long time) {
-            if (time != 0 || revision > machine.history().changesAfter()) {
+            if (time != 0 || revision > machine.history().status().changesAfter()) {
                 assertThat(time).as("the time of %d", revision).isEqualTo(model.history.timeOf(revision));
                 seen.add(time == 0 ? "untimed" : "timed");
             }
@@ -347,7 +345,7 @@ class HistoryModelTest {
 
         private void checkRevisionAtATime() {
             long time = someTime() - random.nextInt(100);
-            long oldest = machine.history().oldestRevision();
+            long oldest = machine.history().status().oldestRevision();
             QueryResult result = machine.query(new Query.RevisionAt(time));
             if (result instanceof QueryResult.Timed timed) {
                 seen.add("found by time");
@@ -372,7 +370,7 @@ class HistoryModelTest {
         }
 
         private List<Change> versions(Key key, long newest) {
-            HistoryStatus status = machine.history();
+            HistoryStatus status = machine.history().status();
             List<Change> versions = new ArrayList<>();
             for (long revision = newest; revision >= status.oldestRevision(); revision--) {
                 KeyValue now = valueAt(key, revision);

@@ -38,7 +38,7 @@ class KvModelTest {
             Random random = new Random(seed + round);
             RandomCommands commands = new RandomCommands(random);
             ModelStore model = new ModelStore(ATTEMPTS_MAX);
-            KvStateMachine machine = new KvStateMachine(new MemoryState(), ATTEMPTS_MAX, Long.MAX_VALUE);
+            KvStateMachine machine = Reference.withIdempotencyLimits(new MemoryState(), ATTEMPTS_MAX, Long.MAX_VALUE);
             for (int index = 1; index <= 400; index++) {
                 Command command = commands.next(model.revision());
                 Outcome outcome = machine.apply(index, CommandCodec.encode(command));
@@ -79,7 +79,7 @@ class KvModelTest {
             RandomCallers callers = new RandomCallers(new Random(seed + round));
             ModelStore model = new ModelStore(ATTEMPTS_MAX);
             MemoryState state = new MemoryState();
-            KvStateMachine machine = new KvStateMachine(state, ATTEMPTS_MAX, Long.MAX_VALUE);
+            KvStateMachine machine = Reference.withIdempotencyLimits(state, ATTEMPTS_MAX, Long.MAX_VALUE);
             for (int index = 1; index <= 400; index++) {
                 if (index == 1 + 10 * round) {
                     upgrade(machine, model);
@@ -95,7 +95,7 @@ class KvModelTest {
                 model.assertSameAccess(machine.access());
                 if (index % 50 == 0) {
                     Access before = machine.access();
-                    machine = new KvStateMachine(
+                    machine = Reference.withIdempotencyLimits(
                             state, ATTEMPTS_MAX, Long.MAX_VALUE); // What a restart finds is the same.
                     assertThat(machine.access().tokens()).isEqualTo(before.tokens());
                 }
@@ -118,13 +118,14 @@ class KvModelTest {
     @Randomized
     void leaseLimitsMatchTheModelBeforeAndAfterTheUpgradeToCommandVersion5() {
         long seed = RandomCommands.seed("KvModelTest.limits");
-        LeaseLimits limits = new LeaseLimits(4, 2);
+        StateLimits limits = StateLimits.DEFAULT
+                .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
+                .withLeases(4, 2);
         Set<Integer> reached = new HashSet<>();
         for (int round = 0; round < 40; round++) {
             RandomCommands commands = new RandomCommands(new Random(seed + round));
             ModelStore model = new ModelStore(ATTEMPTS_MAX, limits);
-            KvStateMachine machine =
-                    new KvStateMachine(new MemoryState(), ChangeListener.NONE, ATTEMPTS_MAX, Long.MAX_VALUE, limits);
+            KvStateMachine machine = new KvStateMachine(new MemoryState(), ChangeListener.NONE, limits);
             for (int step = 0; step < 200; step++) {
                 if (step == 4 * round) {
                     upgrade(machine, model);
@@ -140,20 +141,21 @@ class KvModelTest {
                 }
             }
         }
-        assertThat(reached).containsOnly(limits.leases(), limits.keys());
+        assertThat(reached).containsOnly(limits.leases(), limits.keysPerLease());
     }
 
     @Test
     @Randomized
     void upgradingToCommandVersion5OnDemandGivesTheSameOutcomesAsStartingWithIt() {
         long seed = RandomCommands.seed("KvModelTest.needs");
-        LeaseLimits limits = new LeaseLimits(4, 2);
+        StateLimits limits = StateLimits.DEFAULT
+                .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
+                .withLeases(4, 2);
         for (int round = 0; round < 40; round++) {
             RandomCommands commands = new RandomCommands(new Random(seed + round));
             ModelStore corrected = new ModelStore(ATTEMPTS_MAX, limits);
             corrected.require(5);
-            KvStateMachine machine =
-                    new KvStateMachine(new MemoryState(), ChangeListener.NONE, ATTEMPTS_MAX, Long.MAX_VALUE, limits);
+            KvStateMachine machine = new KvStateMachine(new MemoryState(), ChangeListener.NONE, limits);
             for (int step = 0; step < 50; step++) {
                 Command command = commands.crowding(corrected.revision());
                 if (machine.needsCorrectedRules(CommandCodec.encode(command))) {
@@ -282,7 +284,7 @@ class KvModelTest {
     }
 
     private static KvStateMachine machine(MemoryState state) {
-        return new KvStateMachine(state, ATTEMPTS_MAX, 4_000);
+        return Reference.withIdempotencyLimits(state, ATTEMPTS_MAX, 4_000);
     }
 
     private static ByteBuffer garbage(Random random) {

@@ -122,7 +122,7 @@ class KvStateMachineTest {
 
     @Test
     void oldestIdempotencyRecordIsEvictedFirst() {
-        KvStateMachine small = new KvStateMachine(new MemoryState(), 3, Long.MAX_VALUE);
+        KvStateMachine small = Reference.withIdempotencyLimits(new MemoryState(), 3, Long.MAX_VALUE);
         for (int i = 1; i <= 4; i++) {
             small.apply(i, CommandCodec.encode(new Command.Idempotent(new IdempotencyKey("i" + i), put("a", "v" + i))));
         }
@@ -138,7 +138,7 @@ class KvStateMachineTest {
 
     @Test
     void idempotencyLookupDistinguishesRecordedNewAndPossiblyEvictedKeys() {
-        KvStateMachine small = new KvStateMachine(new MemoryState(), 3, Long.MAX_VALUE);
+        KvStateMachine small = Reference.withIdempotencyLimits(new MemoryState(), 3, Long.MAX_VALUE);
         ByteBuffer[] once = new ByteBuffer[6];
         for (int i = 1; i < once.length; i++) {
             once[i] = CommandCodec.encode(new Command.Idempotent(new IdempotencyKey("i" + i), put("a", "v" + i)));
@@ -167,7 +167,7 @@ class KvStateMachineTest {
     /** Like those of clients that try again and again to create the key of a lock. */
     @Test
     void newIdempotencyKeyIsNotReportedAsEvictedAfterEvictionOfFailedWrites() {
-        KvStateMachine small = new KvStateMachine(new MemoryState(), 3, Long.MAX_VALUE);
+        KvStateMachine small = Reference.withIdempotencyLimits(new MemoryState(), 3, Long.MAX_VALUE);
         small.apply(1, CommandCodec.encode(put("lock", "held")));
         Command create = new Command.Put(Key.of("lock"), bytes("mine"), Precondition.ABSENT, false);
         for (int i = 2; i <= 6; i++) {
@@ -182,7 +182,7 @@ class KvStateMachineTest {
     @Test
     void idempotencyRecordsAreBoundedInBytesAndTheNewestStays() {
         MemoryState memory = new MemoryState();
-        KvStateMachine small = new KvStateMachine(memory, 1_000, 2_000);
+        KvStateMachine small = Reference.withIdempotencyLimits(memory, 1_000, 2_000);
         small.apply(1, CommandCodec.encode(put("a", "x".repeat(5_000))));
         for (int i = 2; i <= 100; i++) {
             small.apply(i, CommandCodec.encode(new Command.Idempotent(new IdempotencyKey("i" + i), put("b", "v"))));

@@ -41,17 +41,17 @@ final class ModelStore {
     private final ModelAccess access = new ModelAccess();
     final ModelHistory history = new ModelHistory();
     private final int attemptsMax;
-    private final LeaseLimits limits;
+    private final StateLimits limits;
     private long revision;
 
     /** Runs after each revision of a command that creates several. */
     Runnable revisionEnds = () -> {};
 
     ModelStore(int attemptsMax) {
-        this(attemptsMax, LeaseLimits.DEFAULT);
+        this(attemptsMax, StateLimits.DEFAULT);
     }
 
-    ModelStore(int attemptsMax, LeaseLimits limits) {
+    ModelStore(int attemptsMax, StateLimits limits) {
         this.attemptsMax = attemptsMax;
         this.limits = limits;
     }
@@ -193,7 +193,7 @@ final class ModelStore {
                 return new Outcome.LeasesFull(revision, limits.leases(), false);
             }
             if (isLeaseFull(attached.lease(), old, keys)) {
-                return new Outcome.LeasesFull(revision, limits.keys(), true);
+                return new Outcome.LeasesFull(revision, limits.keysPerLease(), true);
             }
             long id = attached.lease() == 0 ? revision + 1 : attached.lease();
             Outcome outcome = applyToKeys(attached.command(), id);
@@ -255,7 +255,7 @@ final class ModelStore {
         TxnResult.Nested result = transaction.run(txn);
         Outcome rejection = transaction.rejection != null ? transaction.rejection : transaction.unreadable;
         if (rejection == null && access.isVersion5() && overfillsALease(transaction.before)) {
-            rejection = new Outcome.LeasesFull(revision, limits.keys(), true);
+            rejection = new Outcome.LeasesFull(revision, limits.keysPerLease(), true);
         }
         if (rejection != null) {
             restore(transaction.before);
@@ -295,7 +295,7 @@ final class ModelStore {
             if (lease != 0 && !isUsable) {
                 reject(new Outcome.LeaseNotFound(revision, lease));
             } else if (isLeaseFull(lease, old, before)) {
-                reject(new Outcome.LeasesFull(revision, limits.keys(), true));
+                reject(new Outcome.LeasesFull(revision, limits.keysPerLease(), true));
             }
         }
 
@@ -383,14 +383,17 @@ final class ModelStore {
     }
 
     private boolean isLeaseFull(long lease, @Nullable KeyValue old, Map<Key, KeyValue> among) {
-        return lease != 0 && (old == null || old.lease() != lease) && leases.attached(lease, among) >= limits.keys();
+        return lease != 0
+                && (old == null || old.lease() != lease)
+                && leases.attached(lease, among) >= limits.keysPerLease();
     }
 
     private boolean overfillsALease(Map<Key, KeyValue> before) {
         return keys.values().stream()
                 .map(KeyValue::lease)
                 .anyMatch(lease -> lease != 0
-                        && leases.attached(lease, keys) > Math.max(limits.keys(), leases.attached(lease, before)));
+                        && leases.attached(lease, keys)
+                                > Math.max(limits.keysPerLease(), leases.attached(lease, before)));
     }
 
     private void restore(Map<Key, KeyValue> before) {

@@ -49,9 +49,9 @@ class OmittedValuesTest {
     /** Returns how many copies of its value an update adds to history. */
     private long copiesPerUpdate(int valueBytes) {
         put("a", valueBytes);
-        long before = machine.history().bytes();
+        long before = machine.history().status().bytes();
         put("a", valueBytes);
-        return (machine.history().bytes() - before) / valueBytes;
+        return (machine.history().status().bytes() - before) / valueBytes;
     }
 
     private static long writtenAt(Change change) {
@@ -107,14 +107,14 @@ class OmittedValuesTest {
             put("k" + i, 1 << 20);
         }
         apply(new Command.DeleteRange(ALL, 100));
-        assertThat(machine.history().changesAfter()).isEqualTo(21);
+        assertThat(machine.history().status().changesAfter()).isEqualTo(21);
 
         put("a", LARGE);
         apply(new HistoryCommand.Disable());
         put("a", LARGE);
         enableWithVersion7();
         put("a", LARGE);
-        assertThat(replay(machine.history().changesAfter())).containsExactly(24L);
+        assertThat(replay(machine.history().status().changesAfter())).containsExactly(24L);
     }
 
     @Test
@@ -126,7 +126,8 @@ class OmittedValuesTest {
         long before = machine.work();
 
         assertThat(replay(0)).isEqualTo(revisions(1, 3_000));
-        assertThat(machine.work() - before).isLessThan(6 * machine.history().bytes());
+        assertThat(machine.work() - before)
+                .isLessThan(6 * machine.history().status().bytes());
     }
 
     @Test

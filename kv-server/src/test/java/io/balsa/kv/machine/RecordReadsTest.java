@@ -163,7 +163,8 @@ class RecordReadsTest {
 
         assertThat(readAt(KEYS, new Query.Count(ALL, Long.MAX_VALUE)))
                 .isEqualTo(new QueryResult.Count(KEYS, KEYS, false));
-        assertThat(machine.work() - before).isLessThan(machine.history().bytes() / 10);
+        assertThat(machine.work() - before)
+                .isLessThan(machine.history().status().bytes() / 10);
     }
 
     /** Until its next checkpoint, the storage engine steps over each removed key in a scan's way. */

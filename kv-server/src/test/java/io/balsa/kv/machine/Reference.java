@@ -105,6 +105,13 @@ public final class Reference {
 
     /** Creates a real state machine with a custom limit on idempotency records. */
     public static KvStateMachine machine(State state, ChangeListener changes, int idempotencyRecordsMax) {
-        return new KvStateMachine(state, changes, idempotencyRecordsMax, KvStateMachine.IDEMPOTENCY_BYTES_MAX);
+        return new KvStateMachine(
+                state,
+                changes,
+                StateLimits.DEFAULT.withIdempotency(idempotencyRecordsMax, KvStateMachine.IDEMPOTENCY_BYTES_MAX));
+    }
+
+    static KvStateMachine withIdempotencyLimits(State state, int records, long bytes) {
+        return new KvStateMachine(state, ChangeListener.NONE, StateLimits.DEFAULT.withIdempotency(records, bytes));
     }
 }

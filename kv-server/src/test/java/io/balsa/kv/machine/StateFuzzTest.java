@@ -36,7 +36,7 @@ final class StateFuzzTest implements FuzzTest {
     @Override
     public void check(byte[] input) {
         MemoryState state = new MemoryState();
-        KvStateMachine machine = new KvStateMachine(state, 5, 2_000);
+        KvStateMachine machine = Reference.withIdempotencyLimits(state, 5, 2_000);
         ByteBuffer log = ByteBuffer.wrap(input);
         for (long index = 1; log.remaining() >= 2; index++) {
             int length = Math.min(Short.toUnsignedInt(log.getShort()), log.remaining());

@@ -149,7 +149,7 @@ class StateHashTest {
     }
 
     private static KvStateMachine machine(State state) {
-        return new KvStateMachine(state, ATTEMPTS_MAX, 4_000);
+        return Reference.withIdempotencyLimits(state, ATTEMPTS_MAX, 4_000);
     }
 
     private static ByteBuffer put(String key, String value) {

@@ -28,7 +28,7 @@ class Version1CommandsTest {
 
     @Test
     void version1CommandBytesAndStateHashMatchTheFirstRelease() throws Exception {
-        KvStateMachine machine = new KvStateMachine(new MemoryState(), 100, 20_000);
+        KvStateMachine machine = Reference.withIdempotencyLimits(new MemoryState(), 100, 20_000);
         MessageDigest bytes = MessageDigest.getInstance("SHA-256");
         for (int index = 1; index <= COMMANDS; index++) {
             ByteBuffer command = CommandCodec.encode(next(machine.revision()));

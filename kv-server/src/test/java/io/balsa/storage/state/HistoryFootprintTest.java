@@ -55,7 +55,7 @@ final class HistoryFootprintTest {
             assertThat(state.quotaBytes()).isEqualTo(quotaBytes);
             KvStateMachine machine = new KvStateMachine(state);
             apply(machine, new HistoryCommand.Disable());
-            while (machine.hasHistoryToDrop()) {
+            while (machine.history().hasChangesToDrop()) {
                 apply(machine, new HistoryCommand.Trim(0));
             }
             state.checkpoint();

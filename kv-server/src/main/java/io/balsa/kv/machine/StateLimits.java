@@ -1,0 +1,31 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.LeaseCommand;
+
+/**
+ * The limits of the state machine. They affect the results of commands, so all servers use {@link #DEFAULT}. Tests use
+ * smaller ones.
+ *
+ * @param historyEntryBytes the maximum size of the changes that history records for one log entry
+ */
+record StateLimits(
+        int idempotencyRecords, long idempotencyBytes, int leases, int keysPerLease, long historyEntryBytes) {
+    static final StateLimits DEFAULT = new StateLimits(
+            KvStateMachine.IDEMPOTENCY_RECORDS_MAX,
+            KvStateMachine.IDEMPOTENCY_BYTES_MAX,
+            LeaseCommand.LEASES_MAX,
+            LeaseCommand.KEYS_MAX,
+            History.ENTRY_BYTES_MAX);
+
+    StateLimits withIdempotency(int records, long bytes) {
+        return new StateLimits(records, bytes, leases, keysPerLease, historyEntryBytes);
+    }
+
+    StateLimits withLeases(int count, int keys) {
+        return new StateLimits(idempotencyRecords, idempotencyBytes, count, keys, historyEntryBytes);
+    }
+
+    StateLimits withHistoryEntryBytes(long bytes) {
+        return new StateLimits(idempotencyRecords, idempotencyBytes, leases, keysPerLease, bytes);
+    }
+}
