@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 class TidyTest {
 
     private static final int METHOD_LINES_MAX = 60;
-    private static final String JUSTIFICATION = "// Justification:";
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -395,7 +394,7 @@ class TidyTest {
         public Void visitMethod(MethodTree method, Void unused) {
             long first = line(positions.getStartPosition(unit, method));
             long last = line(positions.getEndPosition(unit, method));
-            if (last - first + 1 > METHOD_LINES_MAX && !method.toString().contains(JUSTIFICATION)) {
+            if (last - first + 1 > METHOD_LINES_MAX) {
                 found.add(unit.getSourceFile().getName() + ": " + method.getName() + " has " + (last - first + 1)
                         + " lines");
             }

@@ -318,7 +318,7 @@ public final class LmdbState implements State, AutoCloseable {
     private Future<Checkpointer.Result> startFlush() {
         flushing = active;
         active = spare;
-        spare = flushing; // This checkpoint may remove the key that was last found on disk.
+        spare = flushing;
         lastStored = MemTable.REMOVED; // Forget the last key found on disk, because this checkpoint may delete it.
         changedBytes = 0;
         extraRows = 0;
