@@ -213,7 +213,7 @@
   "Kills every process of the cluster, takes down its network and gives back its disks."
   [test]
   (let [running (filter #(alive? test %) (:nodes test))]
-    (run! #(.killSoon (process test %)) running)
+    (run! #(.killAsync (process test %)) running)
     (run! #(.awaitExit (process test %)) running)
     (run! #(clock/clean-up! (.pid (process test %))) running))
   (net/close! (get-in test [:db :net]))

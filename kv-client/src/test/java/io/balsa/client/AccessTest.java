@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ final class AccessTest {
     private final Access access;
 
     AccessTest() throws Exception {
-        server = new FakeServer(request -> Answer.json(200, "{}"));
+        server = new FakeServer(request -> Response.json(200, "{}"));
         client = BalsaClient.connect(server.url());
         access = client.access();
     }
@@ -35,11 +35,11 @@ final class AccessTest {
     }
 
     private void answer(String body) {
-        server.script(request -> Answer.json(200, body));
+        server.script(request -> Response.json(200, body));
     }
 
     private String asked() {
-        FakeServer.Seen last = server.seen().get(server.seen().size() - 1);
+        FakeServer.Request last = server.requests().get(server.requests().size() - 1);
         return (last.method() + " " + last.target() + " " + last.body()).strip();
     }
 
@@ -97,7 +97,7 @@ final class AccessTest {
 
     @Test
     void invalidNamesAreRejectedLocallyWithoutLeakingTokens() {
-        int before = server.seen().size();
+        int before = server.requests().size();
         for (String wrong : List.of("", " a", "a ", "a/b", "\u00fc", "x".repeat(65))) {
             assertThatThrownBy(() -> access.deleteUser(wrong)).isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> access.putRole(Role.named(wrong))).isInstanceOf(IllegalArgumentException.class);
@@ -107,7 +107,7 @@ final class AccessTest {
         assertThatThrownBy(() -> access.deleteToken(TOKEN))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining(TOKEN);
-        assertThat(server.seen()).hasSize(before);
+        assertThat(server.requests()).hasSize(before);
     }
 
     @Test

@@ -26,7 +26,7 @@ final class Await {
     }
 
     /** Sleeps for 400 ms, before a test asserts that something did not happen. */
-    static void aWhile() {
+    static void gracePeriod() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(400);
         while (System.nanoTime() - end < 0) {
             LockSupport.parkNanos(POLL_NANOS);

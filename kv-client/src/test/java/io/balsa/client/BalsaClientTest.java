@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class BalsaClientTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = new FakeServer(request -> Answer.written(57));
+        server = new FakeServer(request -> Response.written(57));
         client = BalsaClient.connect(server.url());
     }
 
@@ -33,7 +33,7 @@ final class BalsaClientTest {
     void putSendsTheValueAsTheBodyAndReturnsTheRevision() {
         PutResult result = client.put("a/b", "hello\n{\"x\":1}");
         assertThat(result).isEqualTo(new PutResult(false, 2, 1, 57));
-        FakeServer.Seen seen = server.seen().get(0);
+        FakeServer.Request seen = server.requests().get(0);
         assertThat(seen.method()).isEqualTo("PUT");
         assertThat(seen.target()).isEqualTo("/v1/kv/a%2Fb");
         assertThat(seen.body()).isEqualTo("hello\n{\"x\":1}");
@@ -44,27 +44,27 @@ final class BalsaClientTest {
     @Test
     void preconditionsAreSentAsStandardHttpHeaders() {
         server.script(request -> request.header("If-None-Match").equals("*")
-                ? Answer.json(201, "{\"key\":\"k\",\"version\":1,\"createRevision\":58,\"modRevision\":58}")
-                : Answer.written(57));
+                ? Response.json(201, "{\"key\":\"k\",\"version\":1,\"createRevision\":58,\"modRevision\":58}")
+                : Response.written(57));
         assertThat(client.create("k", "v").created()).isTrue();
         client.update("k", "v");
         client.compareAndSet("k", "v", 57);
-        assertThat(server.seen().get(1).header("If-Match")).isEqualTo("*");
-        assertThat(server.seen().get(2).header("If-Match")).isEqualTo("\"57\"");
+        assertThat(server.requests().get(1).header("If-Match")).isEqualTo("*");
+        assertThat(server.requests().get(2).header("If-Match")).isEqualTo("\"57\"");
     }
 
     @Test
     void failedPreconditionReportsTheCurrentRevision() {
-        server.script(request -> Answer.problem(412, "precondition_failed", "not_applied", false));
+        server.script(request -> Response.problem(412, "precondition_failed", "not_applied", false));
         var failure = catchThrowableOfType(PreconditionFailedException.class, () -> client.compareAndSet("k", "v", 3));
         assertThat(failure.modRevision()).isEqualTo(57);
         assertThat(failure).hasMessageContaining(server.url()).hasMessageContaining("compareAndSet k");
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
     void getReturnsTheValueAndItsRevision() {
-        server.script(request -> Answer.found("greeting", "h\\u00e9llo", 57));
+        server.script(request -> Response.found("greeting", "h\\u00e9llo", 57));
         KeyValue found = client.get("greeting").orElseThrow();
         assertThat(found.valueText()).isEqualTo("héllo");
         assertThat(found.modRevision()).isEqualTo(57);
@@ -73,7 +73,7 @@ final class BalsaClientTest {
 
     @Test
     void binaryValueRoundTripsByteForByte() {
-        server.script(request -> Answer.json(
+        server.script(request -> Response.json(
                 200,
                 "{\"key\":\"k\",\"value\":\"/wAB\",\"encoding\":\"base64\","
                         + "\"version\":1,\"createRevision\":1,\"modRevision\":1}"));
@@ -82,61 +82,61 @@ final class BalsaClientTest {
 
     @Test
     void absentKeyIsAnEmptyResult() {
-        server.script(request -> Answer.problem(404, "key_not_found", "not_applied", false));
+        server.script(request -> Response.problem(404, "key_not_found", "not_applied", false));
         assertThat(client.get("k")).isEmpty();
     }
 
     @Test
     void getFailsOnAnHtml404InsteadOfReportingAnAbsentKey() {
-        server.script(request -> Answer.json(404, "<html>nothing here</html>"));
+        server.script(request -> Response.json(404, "<html>nothing here</html>"));
         assertThatThrownBy(() -> client.get("k")).isInstanceOf(NotAppliedException.class);
     }
 
     @Test
     void deleteReturnsWhetherTheKeyExisted() {
-        server.script(request -> Answer.json(200, "{\"deleted\":1}"));
+        server.script(request -> Response.json(200, "{\"deleted\":1}"));
         assertThat(client.delete("k")).isTrue();
         client.deleteIf("k", 57);
-        assertThat(server.seen().get(1).header("If-Match")).isEqualTo("\"57\"");
+        assertThat(server.requests().get(1).header("If-Match")).isEqualTo("\"57\"");
         assertThat(client.deletePrefix("a/")).isEqualTo(1);
-        assertThat(server.seen().get(2).target()).isEqualTo("/v1/kv?prefix=a%2F");
-        server.script(request -> Answer.json(200, "{\"deleted\":0}"));
+        assertThat(server.requests().get(2).target()).isEqualTo("/v1/kv?prefix=a%2F");
+        server.script(request -> Response.json(200, "{\"deleted\":0}"));
         assertThat(client.delete("k")).isFalse();
     }
 
     @Test
     void deletingEveryKeyByAnEmptyPrefixIsRefusedBeforeAnythingIsSent() {
         assertThatThrownBy(() -> client.deletePrefix("")).isInstanceOf(IllegalArgumentException.class);
-        assertThat(server.seen()).isEmpty();
+        assertThat(server.requests()).isEmpty();
     }
 
     @Test
     void listFetchesPagesAsTheyAreRead() {
         server.script(request -> request.target().contains("cursor=c%2F1")
-                ? Answer.json(200, "{\"items\":[" + item("c") + "],\"more\":false}")
-                : Answer.json(
+                ? Response.json(200, "{\"items\":[" + item("c") + "],\"more\":false}")
+                : Response.json(
                         200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c/1\"}"));
         List<String> keys = client.list(ListQuery.prefix("x").withPageSize(2).withoutValues())
                 .map(found -> found.key().toString())
                 .toList();
         assertThat(keys).containsExactly("a", "b", "c");
-        assertThat(server.seen()).hasSize(2);
-        assertThat(server.seen().get(0).target()).isEqualTo("/v1/kv?prefix=x&limit=2&keys");
+        assertThat(server.requests()).hasSize(2);
+        assertThat(server.requests().get(0).target()).isEqualTo("/v1/kv?prefix=x&limit=2&keys");
     }
 
     @Test
     void listStopsFetchingPagesWhenTheStreamIsNotConsumed() {
         server.script(request ->
-                Answer.json(200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c\"}"));
+                Response.json(200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c\"}"));
         assertThat(client.list(ListQuery.all()).limit(2)).hasSize(2);
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
     void countingKeysSendsACountOnlyQueryAndReturnsTheResult() {
-        server.script(request -> Answer.json(200, "{\"count\":7,\"capped\":true,\"revision\":9}"));
+        server.script(request -> Response.json(200, "{\"count\":7,\"capped\":true,\"revision\":9}"));
         assertThat(client.count(ListQuery.range(Key.of("a"), Key.of("b")))).isEqualTo(new KeyCount(7, true));
-        assertThat(server.seen().get(0).target()).isEqualTo("/v1/kv?start=a&end=b&count");
+        assertThat(server.requests().get(0).target()).isEqualTo("/v1/kv?start=a&end=b&count");
     }
 
     @Test
@@ -146,8 +146,8 @@ final class BalsaClientTest {
             asked.add(request.method() + " " + request.target() + " "
                     + request.headers().getOrDefault("if-match", "-") + " " + request.body());
             return request.target().startsWith("/v1/cluster/leader")
-                    ? Answer.json(200, "{\"leader\":\"n2\",\"leaderUrl\":null,\"term\":4,\"failureTolerance\":1}")
-                    : Answer.json(
+                    ? Response.json(200, "{\"leader\":\"n2\",\"leaderUrl\":null,\"term\":4,\"failureTolerance\":1}")
+                    : Response.json(
                             200,
                             "{\"clusterId\":\"c\",\"leader\":\"n1\",\"leaderUrl\":null,\"term\":3,\"failureTolerance\":1,"
                                     + "\"membershipRevision\":8,\"members\":[{\"id\":\"n4\",\"role\":\"learner\","
@@ -170,12 +170,12 @@ final class BalsaClientTest {
     @Test
     void clusterAndStatusResponsesAreParsedIgnoringUnknownFields() {
         server.script(request -> request.target().equals("/v1/cluster")
-                ? Answer.json(
+                ? Response.json(
                         200,
                         "{\"clusterId\":\"c\",\"leader\":null,\"leaderUrl\":null,\"term\":3,\"failureTolerance\":1,"
                                 + "\"membershipRevision\":7,\"members\":[{\"id\":\"n1\",\"role\":\"voter\",\"raftAddress\":null,\"httpUrl\":\"http://a:1\","
                                 + "\"isLeader\":false,\"new\":{\"x\":[1]}}]}")
-                : Answer.json(
+                : Response.json(
                         200,
                         "{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\",\"leaderUrl\":\"http://a:1\",\"term\":3,"
                                 + "\"revision\":9,\"commitIndex\":12,\"lastApplied\":11,\"version\":\"0.1\"}"));
@@ -188,7 +188,7 @@ final class BalsaClientTest {
 
     @Test
     void clusterStatusIncludesTheHealthVerdict() {
-        server.script(request -> Answer.json(200, """
+        server.script(request -> Response.json(200, """
                 {"term":3,"failureTolerance":1,"membershipRevision":7,"currentFailureTolerance":0,
                  "health":"degraded","healthSummary":"n3 is down",
                  "findings":[{"name":"member-down","new":{"name":1},"where":"n3","what":"no response","mend":"Start it."}],
@@ -202,13 +202,13 @@ final class BalsaClientTest {
 
     @Test
     void readConsistencyParameterIsSentOnlyWhenItIsNotTheDefault() {
-        server.script(request -> Answer.found("k", "v", 1));
+        server.script(request -> Response.found("k", "v", 1));
         client.get("k", CallOption.consistency(Consistency.STALE));
         client.get("k");
         client.get("k", CallOption.consistency(Consistency.LEASE));
-        assertThat(server.seen().get(0).target()).isEqualTo("/v1/kv/k?consistency=stale");
-        assertThat(server.seen().get(1).target()).isEqualTo("/v1/kv/k");
-        assertThat(server.seen().get(2).target()).isEqualTo("/v1/kv/k?consistency=lease");
+        assertThat(server.requests().get(0).target()).isEqualTo("/v1/kv/k?consistency=stale");
+        assertThat(server.requests().get(1).target()).isEqualTo("/v1/kv/k");
+        assertThat(server.requests().get(2).target()).isEqualTo("/v1/kv/k?consistency=lease");
     }
 
     @Test
@@ -217,12 +217,12 @@ final class BalsaClientTest {
         var result = client.putAsync(Key.of("k"), value);
         value[0] = 'X';
         result.get();
-        assertThat(server.seen().get(0).body()).isEqualTo("before");
+        assertThat(server.requests().get(0).body()).isEqualTo("before");
     }
 
     @Test
     void writeWithAMalformedResponseHasAnUnknownOutcome() {
-        server.script(request -> Answer.json(200, "{\"key\":\"k\"}"));
+        server.script(request -> Response.json(200, "{\"key\":\"k\"}"));
         assertThatThrownBy(() -> client.put("k", "v"))
                 .isInstanceOf(UnknownOutcomeException.class)
                 .hasMessageContaining("version");

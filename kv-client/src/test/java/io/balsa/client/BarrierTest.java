@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,33 +22,33 @@ final class BarrierTest {
             var closed = catchThrowableOfType(
                     NotAppliedException.class, () -> client.barrier("b", 2).await(Duration.ofMillis(500)));
             assertThat(closed.code()).isEqualTo("barrier_closed");
-            assertThat(server.seen().stream().map(Seen::body)).anyMatch(body -> body.contains(LEFT));
-            assertThat(server.seen().stream()
+            assertThat(server.requests().stream().map(Request::body)).anyMatch(body -> body.contains(LEFT));
+            assertThat(server.requests().stream()
                             .map(seen -> seen.method() + " " + seen.target().replaceAll("\\?.*", "")))
                     .as("it withdraws, and then checks that it was not counted")
                     .containsSubsequence("DELETE /v1/leases/7", "GET /v1/kv/barriers%2Fb%2Fopen");
         }
     }
 
-    private static Answer answer(Seen request) {
+    private static Response answer(Request request) {
         String target = request.target();
         if (target.startsWith("/v1/leases")) {
             int lease = request.body().contains("86400s") ? 8 : 7;
-            return Answer.json(200, "{\"lease\":" + lease + ",\"ttlMillis\":15000,\"deleted\":0,\"revision\":1}");
+            return Response.json(200, "{\"lease\":" + lease + ",\"ttlMillis\":15000,\"deleted\":0,\"revision\":1}");
         }
         if (target.startsWith("/v1/txn")) {
-            return Answer.json(
+            return Response.json(
                     200,
                     request.body().contains(LEFT)
                             ? "{\"succeeded\":false,\"revision\":58,\"results\":[]}"
                             : "{\"succeeded\":true,\"revision\":58,\"results\":[" + party(1) + "]}");
         }
         if (request.method().equals("POST")) {
-            return Answer.json(201, party(1));
+            return Response.json(201, party(1));
         }
         return target.contains("prefix=")
-                ? Answer.json(200, "{\"items\":[" + party(1) + "," + party(2) + "],\"more\":false}")
-                : Answer.problem(404, "key_not_found", "not_applied", false);
+                ? Response.json(200, "{\"items\":[" + party(1) + "," + party(2) + "],\"more\":false}")
+                : Response.problem(404, "key_not_found", "not_applied", false);
     }
 
     private static String party(int number) {

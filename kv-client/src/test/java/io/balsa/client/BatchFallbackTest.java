@@ -2,8 +2,8 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,8 @@ final class BatchFallbackTest extends BatchFixture {
     @ParameterizedTest
     @ValueSource(ints = {403, 415})
     void batchThatAProxyRejectsIsSentAgainAsJson(int status) throws Exception {
-        FakeServer server = holdingTheFirst(request -> isBinary(request) ? Answer.html(status) : allWritten(request));
+        FakeServer server =
+                serverHoldingFirstResponse(request -> isBinary(request) ? Response.html(status) : allWritten(request));
         for (CompletableFuture<PutResult> put : twoBatchedPuts(server)) {
             assertThat(put.get().modRevision()).isEqualTo(57);
         }
@@ -26,9 +27,10 @@ final class BatchFallbackTest extends BatchFixture {
 
     @Test
     void operationsAreSentSeparatelyOnlyIfJsonIsRejectedToo() throws Exception {
-        FakeServer server = holdingTheFirst(request -> request.method().equals("POST")
-                ? Answer.problem(400, "bad_request", "not_applied", false)
-                : Answer.written(57));
+        FakeServer server =
+                serverHoldingFirstResponse(request -> request.method().equals("POST")
+                        ? Response.problem(400, "bad_request", "not_applied", false)
+                        : Response.written(57));
         for (CompletableFuture<PutResult> put : twoBatchedPuts(server)) {
             assertThat(put.get().modRevision()).isEqualTo(57);
         }
@@ -39,7 +41,7 @@ final class BatchFallbackTest extends BatchFixture {
     @ParameterizedTest
     @ValueSource(ints = {0, 500, 502})
     void batchWithAnUnknownOutcomeIsNotSentAgain(int status) throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.html(status));
+        FakeServer server = serverHoldingFirstResponse(request -> Response.html(status));
         for (CompletableFuture<PutResult> put : twoBatchedPuts(server)) {
             failure(UnknownOutcomeException.class, put);
         }
@@ -48,17 +50,17 @@ final class BatchFallbackTest extends BatchFixture {
 
     private List<CompletableFuture<PutResult>> twoBatchedPuts(FakeServer server) throws InterruptedException {
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         List<CompletableFuture<PutResult>> puts = List.of(client.putAsync("k1", "v"), client.putAsync("k2", "v"));
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         return puts;
     }
 
     private static List<String> formats(FakeServer server) {
-        return server.seen().stream().map(BatchFallbackTest::format).toList();
+        return server.requests().stream().map(BatchFallbackTest::format).toList();
     }
 
-    private static String format(Seen request) {
+    private static String format(Request request) {
         if (!request.method().equals("POST")) {
             return "single";
         }

@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ abstract class BatchFixture {
     static final String WRITTEN =
             "{\"status\":200,\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":57}";
 
-    final CountDownLatch firstMayEnd = new CountDownLatch(1);
-    final CountDownLatch firstIsThere = new CountDownLatch(1);
+    final CountDownLatch releaseFirst = new CountDownLatch(1);
+    final CountDownLatch firstArrived = new CountDownLatch(1);
     final List<AutoCloseable> opened = new ArrayList<>();
 
     /** Loads the client's classes. On a busy machine, that could make a test's first request look stalled. */
@@ -42,18 +42,18 @@ abstract class BatchFixture {
 
     @AfterEach
     void closeAll() throws Exception {
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         for (AutoCloseable resource : opened) {
             resource.close();
         }
     }
 
     /** Waits until the server has received the call's request, and asserts that the call is still pending. */
-    void keepBusy(CompletableFuture<?> call) throws InterruptedException {
-        keepBusy(call, firstIsThere);
+    void awaitInFlight(CompletableFuture<?> call) throws InterruptedException {
+        awaitInFlight(call, firstArrived);
     }
 
-    static void keepBusy(CompletableFuture<?> call, CountDownLatch arrived) throws InterruptedException {
+    static void awaitInFlight(CompletableFuture<?> call, CountDownLatch arrived) throws InterruptedException {
         arrived.await();
         assertThat(call).isNotDone();
     }
@@ -74,22 +74,22 @@ abstract class BatchFixture {
     }
 
     static String result(int status, String code, String outcome, boolean retryable) {
-        return Answer.problem(status, code, outcome, retryable).body();
+        return Response.problem(status, code, outcome, retryable).body();
     }
 
-    static Answer allWritten(Seen request) {
+    static Response allWritten(Request request) {
         return request.method().equals("POST")
-                ? Answer.json(
+                ? Response.json(
                         200,
                         "{\"results\":[" + String.join(",", Collections.nCopies(operations(request), WRITTEN)) + "]}")
-                : Answer.written(57);
+                : Response.written(57);
     }
 
-    static boolean isBinary(Seen request) {
+    static boolean isBinary(Request request) {
         return request.header("Content-Type").equals(FakeServer.BINARY_BATCH);
     }
 
-    static int operations(Seen request) {
+    static int operations(Request request) {
         if (isBinary(request)) {
             return ByteBuffer.wrap(request.body().getBytes(StandardCharsets.ISO_8859_1))
                     .getInt(4);
@@ -98,23 +98,23 @@ abstract class BatchFixture {
     }
 
     /**
-     * Starts a server that delays its first response until {@link #firstMayEnd} opens, and uses {@code next} for the
+     * Starts a server that delays its first response until {@link #releaseFirst} opens, and uses {@code next} for the
      * rest.
      */
-    FakeServer holdingTheFirst(FakeServer.Script next) throws Exception {
-        return holdingTheFirst(firstIsThere, firstMayEnd, next);
+    FakeServer serverHoldingFirstResponse(FakeServer.Script next) throws Exception {
+        return serverHoldingFirstResponse(firstArrived, releaseFirst, next);
     }
 
-    FakeServer holdingTheFirst(CountDownLatch arrived, CountDownLatch release, FakeServer.Script next)
+    FakeServer serverHoldingFirstResponse(CountDownLatch arrived, CountDownLatch release, FakeServer.Script next)
             throws Exception {
         AtomicBoolean first = new AtomicBoolean(true);
         return server(request -> {
             if (first.getAndSet(false)) {
                 arrived.countDown();
                 release.await();
-                return request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57);
+                return request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57);
             }
-            return next.answer(request);
+            return next.respond(request);
         });
     }
 

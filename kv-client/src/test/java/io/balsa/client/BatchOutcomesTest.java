@@ -2,8 +2,8 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BatchOutcomesTest extends BatchFixture {
     @Test
     void everyCallGetsItsOwnResultOrError() throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.json(
+        FakeServer server = serverHoldingFirstResponse(request -> Response.json(
                 200,
                 "{\"future\":[1,{\"a\":2}],\"results\":["
                         + "{\"deleted\":1,\"revision\":58,\"status\":200},"
@@ -30,14 +30,14 @@ final class BatchOutcomesTest extends BatchFixture {
                         + result(504, "commit_timeout", "unknown", true) + ","
                         + "{\"x\":{\"status\":500},\"status\":200,\"deleted\":1,\"revision\":58}]}"));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var one = client.deleteAsync("k1");
         var two = client.deleteIfAsync("k2", 3);
         var three = client.deleteAsync("k3");
         var four = client.putAsync("k4", "v");
         var five = client.putAsync("k5", "v");
         var six = client.deleteAsync("k6");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(one.get()).isTrue();
         assertThat(failure(PreconditionFailedException.class, two).modRevision())
                 .isEqualTo(57);
@@ -45,67 +45,68 @@ final class BatchOutcomesTest extends BatchFixture {
         assertThat(failure(NotAppliedException.class, four).code()).isEqualTo("too_large");
         assertThat(failure(UnknownOutcomeException.class, five).code()).isEqualTo("commit_timeout");
         assertThat(six.get()).isTrue();
-        assertThat(server.seen()).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     @Test
     void lostConnectionRetriesIdempotentWritesAndFailsOthersWithUnknownOutcome() throws Exception {
         AtomicInteger batches = new AtomicInteger();
-        FakeServer server =
-                holdingTheFirst(request -> batches.getAndIncrement() == 0 ? Answer.drop() : allWritten(request));
+        FakeServer server = serverHoldingFirstResponse(
+                request -> batches.getAndIncrement() == 0 ? Response.drop() : allWritten(request));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var plain = client.putAsync("plain", "v");
         var safe = client.putAsync("safe", "v", CallOption.idempotencyKey("once"));
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(failure(UnknownOutcomeException.class, plain).code()).isEqualTo("no_answer");
         assertThat(safe.get().modRevision()).isEqualTo(57);
-        assertThat(server.seen()).hasSize(3);
-        assertThat(server.seen().get(2).header("Idempotency-Key")).isEqualTo("once");
+        assertThat(server.requests()).hasSize(3);
+        assertThat(server.requests().get(2).header("Idempotency-Key")).isEqualTo("once");
     }
 
     @Test
     void forbiddenOperationFailsWithoutAffectingTheRestOfTheBatch() throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.json(
+        FakeServer server = serverHoldingFirstResponse(request -> Response.json(
                 200,
                 "{\"results\":[" + result(403, "forbidden", "not_applied", false) + "," + WRITTEN + ","
                         + result(401, "unauthenticated", "not_applied", false) + "]}"));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var one = client.putAsync("k1", "v");
         var two = client.putAsync("k2", "v");
         var three = client.putAsync("k3", "v");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(failure(ForbiddenException.class, one)).hasMessageContaining("put k1: not applied: 403 forbidden");
         assertThat(two.get().modRevision()).isEqualTo(57);
         assertThat(failure(UnauthenticatedException.class, three)).hasMessageContaining("put k3");
-        assertThat(server.seen()).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     @Test
     void unauthenticatedBatchFailsEveryCallWithoutRetry() throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.problem(401, "unauthenticated", "not_applied", false));
+        FakeServer server =
+                serverHoldingFirstResponse(request -> Response.problem(401, "unauthenticated", "not_applied", false));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var one = client.putAsync("k1", "v");
         var two = client.putAsync("k2", "v");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(failure(UnauthenticatedException.class, one)).hasMessageContaining("put k1");
         assertThat(failure(UnauthenticatedException.class, two)).hasMessageContaining("put k2");
-        assertThat(server.seen()).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     @Test
     void retryableRejectionOfABatchRetriesEveryCall() throws Exception {
         AtomicInteger batches = new AtomicInteger();
-        FakeServer server = holdingTheFirst(request -> batches.getAndIncrement() == 0
-                ? Answer.problem(503, "no_leader", "not_applied", true)
+        FakeServer server = serverHoldingFirstResponse(request -> batches.getAndIncrement() == 0
+                ? Response.problem(503, "no_leader", "not_applied", true)
                 : allWritten(request));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var one = client.putAsync("k1", "v");
         var two = client.putAsync("k2", "v");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(one.get().modRevision()).isEqualTo(57);
         assertThat(two.get().modRevision()).isEqualTo(57);
     }
@@ -121,9 +122,9 @@ final class BatchOutcomesTest extends BatchFixture {
                 "<html>")) {
             CountDownLatch mayEnd = new CountDownLatch(1);
             CountDownLatch isThere = new CountDownLatch(1);
-            FakeServer server = holdingTheFirst(isThere, mayEnd, request -> Answer.json(200, body));
+            FakeServer server = serverHoldingFirstResponse(isThere, mayEnd, request -> Response.json(200, body));
             BalsaClient client = client(server.url());
-            keepBusy(client.putAsync("k", "v"), isThere);
+            awaitInFlight(client.putAsync("k", "v"), isThere);
             var one = client.putAsync("k1", "v");
             var two = client.putAsync("k2", "v");
             mayEnd.countDown();
@@ -139,53 +140,54 @@ final class BatchOutcomesTest extends BatchFixture {
     @Test
     void redirectedBatchGoesToTheLeader() throws Exception {
         FakeServer leader = server(BatchFixture::allWritten);
-        FakeServer follower = holdingTheFirst(request -> Answer.redirect(leader.url() + request.target()));
+        FakeServer follower = serverHoldingFirstResponse(request -> Response.redirect(leader.url() + request.target()));
         BalsaClient client = client(follower.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         List<CompletableFuture<PutResult>> calls = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             calls.add(client.putAsync("k" + i, "v"));
         }
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         for (CompletableFuture<PutResult> call : calls) {
             assertThat(call.get().modRevision()).isEqualTo(57);
         }
-        assertThat(follower.seen()).hasSize(2);
-        assertThat(leader.seen()).hasSizeBetween(2, 10);
-        assertThat(leader.seen().stream().mapToInt(BatchFixture::operations).sum())
+        assertThat(follower.requests()).hasSize(2);
+        assertThat(leader.requests()).hasSizeBetween(2, 10);
+        assertThat(leader.requests().stream().mapToInt(BatchFixture::operations).sum())
                 .isEqualTo(50);
     }
 
     @Test
     void onlyTheRedirectedOperationOfABatchIsResentToTheLeader() throws Exception {
         FakeServer leader = server(BatchFixture::allWritten);
-        FakeServer old = holdingTheFirst(request -> Answer.json(
+        FakeServer old = serverHoldingFirstResponse(request -> Response.json(
                 200,
                 "{\"results\":[" + WRITTEN + ",{\"status\":307,\"type\":\"x\",\"title\":\"x\",\"detail\":\"x\","
                         + "\"code\":\"not_leader\",\"retryable\":true,\"outcome\":\"not_applied\",\"location\":\""
                         + leader.url() + "/v1/batch\"}]}"));
         BalsaClient client = client(old.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var here = client.putAsync("k1", "v");
         var there = client.putAsync("k2", "v");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         here.get();
         there.get();
-        assertThat(leader.seen()).extracting(Seen::target).containsExactly("/v1/kv/k2");
+        assertThat(leader.requests()).extracting(Request::target).containsExactly("/v1/kv/k2");
     }
 
     @Test
     void callsAreSentIndividuallyToAServerWithoutBatchSupport() throws Exception {
-        FakeServer server = holdingTheFirst(request -> request.method().equals("POST")
-                ? Answer.problem(404, "not_found", "not_applied", false)
-                : Answer.written(57));
+        FakeServer server =
+                serverHoldingFirstResponse(request -> request.method().equals("POST")
+                        ? Response.problem(404, "not_found", "not_applied", false)
+                        : Response.written(57));
         BalsaClient client = client(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         List<CompletableFuture<PutResult>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             calls.add(client.putAsync("k" + i, "v"));
         }
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         for (CompletableFuture<PutResult> call : calls) {
             assertThat(call.get().modRevision()).isEqualTo(57);
         }
@@ -195,7 +197,7 @@ final class BatchOutcomesTest extends BatchFixture {
         for (CompletableFuture<PutResult> call : calls) {
             call.get();
         }
-        assertThat(server.seen())
+        assertThat(server.requests())
                 .hasSize(42)
                 .filteredOn(seen -> seen.method().equals("POST"))
                 .hasSize(1);
@@ -208,27 +210,28 @@ final class BatchOutcomesTest extends BatchFixture {
                 + "\"createRevision\":1,\"modRevision\":57}";
         String full = result(503, "batch_full", "not_applied", true);
         AtomicInteger batches = new AtomicInteger();
-        FakeServer server = holdingTheFirst(request -> request.method().equals("GET")
-                ? Answer.found("k", "v", 57)
-                : Answer.json(
-                        200,
-                        batches.getAndIncrement() == 0
-                                ? "{\"results\":[" + found + "," + full + "," + full + "," + found + "]}"
-                                : "{\"results\":[" + found + "," + found + "]}"));
+        FakeServer server =
+                serverHoldingFirstResponse(request -> request.method().equals("GET")
+                        ? Response.found("k", "v", 57)
+                        : Response.json(
+                                200,
+                                batches.getAndIncrement() == 0
+                                        ? "{\"results\":[" + found + "," + full + "," + full + "," + found + "]}"
+                                        : "{\"results\":[" + found + "," + found + "]}"));
         BalsaClient client = client(server.url());
-        keepBusy(client.getAsync("k"));
+        awaitInFlight(client.getAsync("k"));
         List<CompletableFuture<Optional<KeyValue>>> reads = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
             reads.add(client.getAsync("k" + i));
         }
-        CompletableFuture<Void> callback = reads.get(0).thenRun(slowCallback ? Await::aWhile : () -> {});
-        firstMayEnd.countDown();
+        CompletableFuture<Void> callback = reads.get(0).thenRun(slowCallback ? Await::gracePeriod : () -> {});
+        releaseFirst.countDown();
         callback.get();
         for (CompletableFuture<Optional<KeyValue>> read : reads) {
             assertThat(read.get()).isPresent();
         }
-        assertThat(server.seen()).hasSize(3);
-        assertThat(server.seen().get(2).body())
+        assertThat(server.requests()).hasSize(3);
+        assertThat(server.requests().get(2).body())
                 .isEqualTo("{\"operations\":[{\"op\":\"get\",\"key\":\"k2\"},{\"op\":\"get\",\"key\":\"k3\"}]}");
     }
 }

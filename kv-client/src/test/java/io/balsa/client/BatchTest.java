@@ -2,8 +2,8 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.call.BatchLane;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +22,11 @@ final class BatchTest extends BatchFixture {
 
     @Test
     void callsStartedWhileOneIsInFlightAreBatchedInOrderInBothFormats() throws Exception {
-        FakeServer server = holdingTheFirst(request ->
-                isBinary(request) ? Answer.problem(400, "bad_request", "not_applied", false) : allWritten(request));
+        FakeServer server = serverHoldingFirstResponse(request ->
+                isBinary(request) ? Response.problem(400, "bad_request", "not_applied", false) : allWritten(request));
         BalsaClient client = clientOnManualClock(server.url());
         CompletableFuture<PutResult> first = client.putAsync("k0", "v");
-        firstIsThere.await();
+        firstArrived.await();
         List<CompletableFuture<?>> others = List.of(
                 client.putAsync("k/1", "say \"hi\"\n\\ ü"),
                 client.putAsync(Key.of("k2"), new byte[] {'a', (byte) 0xff, 0}),
@@ -34,15 +34,15 @@ final class BatchTest extends BatchFixture {
                 client.updateAsync("k4", "v"),
                 client.compareAndSetAsync("k5", "v", 7, CallOption.idempotencyKey("mine")));
         assertThat(others).noneMatch(CompletableFuture::isDone);
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(first.get().modRevision()).isEqualTo(57);
         for (CompletableFuture<?> other : others) {
             assertThat(other.get()).isEqualTo(new PutResult(false, 2, 1, 57));
         }
-        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST", "POST");
-        assertThat(server.seen().get(1).target()).isEqualTo("/v1/batch");
+        assertThat(server.requests()).extracting(Request::method).containsExactly("PUT", "POST", "POST");
+        assertThat(server.requests().get(1).target()).isEqualTo("/v1/batch");
         String put = field(1, "put");
-        assertThat(server.seen().get(1).body())
+        assertThat(server.requests().get(1).body())
                 .isEqualTo("#BB1\0\0\0\5"
                         + ("\3" + put + field(2, "k/1") + field(3, "say \"hi\"\n\\ \303\274"))
                         + ("\3" + put + field(2, "k2") + field(3, "a\377\0"))
@@ -50,8 +50,8 @@ final class BatchTest extends BatchFixture {
                         + ("\4" + put + field(2, "k4") + field(3, "v") + field(4, ""))
                         + ("\5" + put + field(2, "k5") + field(3, "v") + field(4, "\0\0\0\0\0\0\0\7")
                                 + field(6, "mine")));
-        assertThat(server.seen().get(2).header("Content-Type")).isEqualTo("application/json");
-        assertThat(server.seen().get(2).body())
+        assertThat(server.requests().get(2).header("Content-Type")).isEqualTo("application/json");
+        assertThat(server.requests().get(2).body())
                 .isEqualTo(
                         "{\"operations\":["
                                 + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\u000a\\\\ ü\"},"
@@ -69,39 +69,41 @@ final class BatchTest extends BatchFixture {
     @Test
     void sequentialCallsAreNotBatched() throws Exception {
         FakeServer server =
-                server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
+                server(request -> request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57));
         BalsaClient client = clientOnManualClock(server.url());
         for (int i = 0; i < 20; i++) {
             client.put("k", "v");
             client.putAsync("k", "v").get();
             client.get("k");
         }
-        assertThat(server.seen()).hasSize(60).noneMatch(seen -> seen.method().equals("POST"));
+        assertThat(server.requests())
+                .hasSize(60)
+                .noneMatch(seen -> seen.method().equals("POST"));
     }
 
     @Test
     void batchedReadsReturnValuesAndEmptyForMissingKeys() throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.json(
+        FakeServer server = serverHoldingFirstResponse(request -> Response.json(
                 200,
                 "{\"results\":[" + result(404, "key_not_found", "not_applied", false)
                         + ",{\"status\":200,\"key\":\"k2\",\"value\":\"Yf8A\",\"encoding\":\"base64\",\"version\":1,"
                         + "\"createRevision\":1,\"modRevision\":57}]}"));
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.getAsync("k"));
+        awaitInFlight(client.getAsync("k"));
         CompletableFuture<Optional<KeyValue>> absent = client.getAsync("k1");
         CompletableFuture<Optional<KeyValue>> present = client.getAsync("k2");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         assertThat(absent.get()).isEmpty();
         assertThat(present.get().orElseThrow().valueBytes()).isEqualTo(new byte[] {'a', (byte) 0xff, 0});
     }
 
     @Test
     void slowLinearizableReadDoesNotDelayWritesOrStaleReads() throws Exception {
-        FakeServer server = holdingTheFirst(
-                request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : allWritten(request));
+        FakeServer server = serverHoldingFirstResponse(
+                request -> request.method().equals("GET") ? Response.found("k", "v", 57) : allWritten(request));
         BalsaClient client = clientOnManualClock(server.url());
         CompletableFuture<?> slow = client.getAsync("slow");
-        firstIsThere.await();
+        firstArrived.await();
         CompletableFuture<?> behind = client.getAsync("k");
         client.putAsync("k", "v").get();
         client.getAsync("k", CallOption.consistency(Consistency.STALE)).get();
@@ -111,11 +113,11 @@ final class BatchTest extends BatchFixture {
 
     @Test
     void batchesStayWithinTheOperationCountAndByteLimits() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
         List<CompletableFuture<?>> calls = new ArrayList<>();
         calls.add(client.putAsync("k", "v"));
-        firstIsThere.await();
+        firstArrived.await();
         for (int i = 0; i < 2 * BatchLane.OPERATIONS_MAX; i++) {
             calls.add(client.putAsync("k" + i, "v"));
         }
@@ -124,12 +126,12 @@ final class BatchTest extends BatchFixture {
             calls.add(client.putAsync(Key.of("large" + i), large));
         }
         calls.add(client.putAsync(Key.of("largest"), new byte[BatchLane.BYTES_MAX]));
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         for (CompletableFuture<?> call : calls) {
             call.get();
         }
-        List<Seen> seen = server.seen();
-        List<Seen> batches =
+        List<Request> seen = server.requests();
+        List<Request> batches =
                 seen.stream().filter(request -> request.method().equals("POST")).toList();
         assertThat(seen).hasSize(7); // Full batches are sent concurrently, so they arrive in any order.
         assertThat(batches).hasSize(5).allSatisfy(batch -> {
@@ -152,9 +154,9 @@ final class BatchTest extends BatchFixture {
 
     /** Checks that this many puts are sent while the first request is in flight, and that one more waits. */
     private void assertBatchIsFullAt(int puts, byte[] value) throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         List<CompletableFuture<?>> full = new ArrayList<>();
         for (int i = 0; i < puts; i++) {
             full.add(client.putAsync(Key.of("k" + i), value));
@@ -164,38 +166,38 @@ final class BatchTest extends BatchFixture {
             call.get();
         }
         assertThat(left).isNotDone();
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         left.get();
-        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST", "PUT");
+        assertThat(server.requests()).extracting(Request::method).containsExactly("PUT", "POST", "PUT");
     }
 
     @Test
     void deadlineOfOneCallFailsOnlyThatCall() throws Exception {
         CountDownLatch batchMayEnd = new CountDownLatch(1);
         CountDownLatch batchIsThere = new CountDownLatch(1);
-        FakeServer server = holdingTheFirst(request -> {
+        FakeServer server = serverHoldingFirstResponse(request -> {
             batchIsThere.countDown();
             batchMayEnd.await();
             return allWritten(request);
         });
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         var never = client.putAsync("never", "v", CallOption.deadline(Duration.ofMillis(100)));
         clock.advance(Duration.ofMillis(100));
         // It has not left, so it is certain that it will not.
         assertThat(failure(NotAppliedException.class, never).code()).isEqualTo("deadline");
         var impatient = client.putAsync("impatient", "v", CallOption.deadline(Duration.ofSeconds(2)));
         var patient = client.putAsync("patient", "v", CallOption.deadline(Duration.ofSeconds(20)));
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         batchIsThere.await();
         clock.advance(Duration.ofSeconds(2));
         assertThat(failure(UnknownOutcomeException.class, impatient).code()).isEqualTo("deadline");
         assertThat(patient).isNotDone();
         batchMayEnd.countDown();
         assertThat(patient.get().modRevision()).isEqualTo(57);
-        assertThat(server.seen()).hasSize(2);
-        assertThat(server.seen().get(1).target()).isEqualTo("/v1/batch?timeout=20000ms");
-        assertThat(server.seen().get(1).body()).doesNotContain("never");
+        assertThat(server.requests()).hasSize(2);
+        assertThat(server.requests().get(1).target()).isEqualTo("/v1/batch?timeout=20000ms");
+        assertThat(server.requests().get(1).body()).doesNotContain("never");
     }
 
     @Test
@@ -204,7 +206,7 @@ final class BatchTest extends BatchFixture {
         CountDownLatch bothAreThere = new CountDownLatch(2);
         FakeServer server = server(request -> {
             if (bothAreThere.getCount() > 0) {
-                firstIsThere.countDown();
+                firstArrived.countDown();
                 bothAreThere.countDown();
                 unhang.await();
             }
@@ -213,7 +215,7 @@ final class BatchTest extends BatchFixture {
         BalsaClient client = clientOnManualClock(server.url());
         CallOption patient = CallOption.deadline(Duration.ofSeconds(25));
         CompletableFuture<PutResult> alone = client.putAsync("k", "v", patient);
-        keepBusy(alone);
+        awaitInFlight(alone);
         List<CompletableFuture<PutResult>> together =
                 List.of(client.putAsync("k1", "v", patient), client.putAsync("k2", "v", patient));
         clock.advance(BatchLane.REQUEST_MAX);
@@ -229,18 +231,18 @@ final class BatchTest extends BatchFixture {
     void batchWhoseCallsAllTimedOutDoesNotBlockTheNext() throws Exception {
         CountDownLatch hung = new CountDownLatch(1);
         AtomicBoolean hangs = new AtomicBoolean(true);
-        FakeServer server = holdingTheFirst(request -> {
+        FakeServer server = serverHoldingFirstResponse(request -> {
             if (hangs.getAndSet(false)) {
                 hung.await();
             }
             return allWritten(request);
         });
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         CallOption soon = CallOption.deadline(Duration.ofSeconds(1));
         var one = client.putAsync("k1", "v", soon);
         var two = client.putAsync("k2", "v", soon);
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         Await.until(() -> !hangs.get());
         clock.advance(Duration.ofSeconds(1));
         failure(UnknownOutcomeException.class, one);
@@ -251,9 +253,9 @@ final class BatchTest extends BatchFixture {
 
     @Test
     void blockingCallbackDoesNotDelayOtherCalls() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch unblock = new CountDownLatch(1);
         var unused = client.putAsync("k1", "v").thenAccept(result -> {
@@ -261,7 +263,7 @@ final class BatchTest extends BatchFixture {
             awaitQuietly(unblock);
         });
         var behind = client.putAsync("k2", "v");
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         blocked.await();
         clock.advance(Duration.ofMillis(5));
         assertThat(client.put("k3", "v").modRevision()).isEqualTo(57);
@@ -271,34 +273,34 @@ final class BatchTest extends BatchFixture {
 
     @Test
     void nonUtf8KeyIsSentOutsideTheBatch() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         client.putAsync(Key.of(new byte[] {(byte) 0xff}), new byte[0]).get();
-        assertThat(server.seen().get(1).target()).isEqualTo("/v1/kv/%FF");
+        assertThat(server.requests().get(1).target()).isEqualTo("/v1/kv/%FF");
     }
 
     @Test
     void batchingCanBeTurnedOff() throws Exception {
-        FakeServer server = holdingTheFirst(request -> Answer.written(57));
+        FakeServer server = serverHoldingFirstResponse(request -> Response.written(57));
         BalsaClient client =
                 BalsaClient.builder().endpoints(server.url()).batching(false).build();
         opened.add(0, client);
         CompletableFuture<PutResult> first = client.putAsync("k", "v");
-        keepBusy(first);
+        awaitInFlight(first);
         for (CompletableFuture<?> other : List.of(client.putAsync("k1", "v"), client.putAsync("k2", "v"))) {
             other.get();
         }
         assertThat(first).isNotDone();
-        assertThat(server.seen()).extracting(Seen::method).containsOnly("PUT");
+        assertThat(server.requests()).extracting(Request::method).containsOnly("PUT");
     }
 
     @Test
     void closingTheClientFailsSentAndQueuedCalls() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
         var sent = client.putAsync("k", "v");
-        firstIsThere.await();
+        firstArrived.await();
         List<CompletableFuture<PutResult>> waiting = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             waiting.add(client.putAsync("k" + i, "v"));

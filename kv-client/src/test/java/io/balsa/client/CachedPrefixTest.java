@@ -101,7 +101,7 @@ final class CachedPrefixTest {
             }
         });
         Await.until(() -> count.get() >= 4);
-        Await.aWhile();
+        Await.gracePeriod();
         assertThat(cached.snapshot().keySet()).extracting(Key::toString).containsExactly("a", "b");
         assertThat(cached.revision()).isEqualTo(57);
         mayGoOn.countDown();
@@ -150,7 +150,7 @@ final class CachedPrefixTest {
             mayGoOn.await();
             out.put(58, "app/a").hang();
         });
-        Await.aWhile();
+        Await.gracePeriod();
         long beforeChange = System.nanoTime();
         mayGoOn.countDown();
         assertThat(cached.await(58, LONG)).isTrue();

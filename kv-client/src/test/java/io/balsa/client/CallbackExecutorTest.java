@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,7 +29,7 @@ final class CallbackExecutorTest {
             if (request.target().endsWith("first")) {
                 attached.acquireUninterruptibly();
             }
-            return Answer.written(57);
+            return Response.written(57);
         });
     }
 
@@ -70,11 +70,11 @@ final class CallbackExecutorTest {
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("put second: not applied")
                     .hasMessageContaining("callbackExecutor");
-            assertThat(server.seen()).hasSize(1);
+            assertThat(server.requests()).hasSize(1);
             CompletableFuture<PutResult> next = onAnswer(client, () -> client.putAsync("third", "v"));
             assertThat(next.get(5, TimeUnit.SECONDS).modRevision()).isEqualTo(57);
             client.put("fourth", "v"); // From elsewhere it may.
-            assertThat(server.seen()).hasSize(4);
+            assertThat(server.requests()).hasSize(4);
         }
     }
 

@@ -73,7 +73,7 @@ final class DeadlineSupervisionTest {
                 BalsaClient client = BalsaClient.connect(server.url())) {
             Held held = lead(client);
             var unused = held.lost().thenRun(testEnded::join);
-            locks.end(held.fence());
+            locks.revoke(held.fence());
             assertThat(interrupted).succeedsWithin(LONG);
         }
     }
@@ -92,7 +92,7 @@ final class DeadlineSupervisionTest {
                         .observer(broken)
                         .build()) {
             Held held = lead(client);
-            locks.end(held.fence());
+            locks.revoke(held.fence());
             assertThat(held.lost()).succeedsWithin(LONG);
             assertThat(terms.poll(LONG.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
@@ -151,7 +151,7 @@ final class DeadlineTest {
     @Test
     void readFailsOverFromAnUnresponsiveServer() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                FakeServer alive = new FakeServer(request -> Answer.found("k", "v", 57))) {
+                FakeServer alive = new FakeServer(request -> Response.found("k", "v", 57))) {
             for (int i = 0; i < 4; i++) {
                 try (BalsaClient client = BalsaClient.connect(FakeServer.url(hole), alive.url())) {
                     assertThat(client.get("k", CallOption.deadline(Duration.ofSeconds(3))))
@@ -170,7 +170,7 @@ final class DeadlineTest {
                 connection
                         .getOutputStream()
                         .write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{".getBytes(StandardCharsets.US_ASCII));
-                Await.aWhile();
+                Await.gracePeriod();
                 assertEndsAfter(SHORT, result);
                 assertThatThrownBy(result::join)
                         .isInstanceOf(CompletionException.class)
@@ -205,7 +205,7 @@ final class DeadlineTest {
                     atOnceMost.accumulateAndGet(atOnce.incrementAndGet(), Math::max);
                     TimeUnit.MILLISECONDS.sleep(1);
                     atOnce.decrementAndGet();
-                    return Answer.written(57);
+                    return Response.written(57);
                 });
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(List.of(server.url()))
@@ -221,7 +221,7 @@ final class DeadlineTest {
                 assertThat(result.get().modRevision()).isEqualTo(57);
             }
             assertThat(atOnceMost.get()).isBetween(2, 4);
-            assertThat(server.seen()).hasSize(500);
+            assertThat(server.requests()).hasSize(500);
         }
     }
 

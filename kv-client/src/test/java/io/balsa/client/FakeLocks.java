@@ -1,7 +1,7 @@
 package io.balsa.client;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,12 +19,12 @@ final class FakeLocks implements FakeServer.Script {
     private long last = 100;
 
     /** Adds a new lease to the lock's queue, and returns its ID. */
-    synchronized long enter() {
+    synchronized long enqueue() {
         queue.add(++last);
         return last;
     }
 
-    synchronized void end(long lease) {
+    synchronized void revoke(long lease) {
         queue.remove(lease);
         notifyAll();
     }
@@ -34,7 +34,7 @@ final class FakeLocks implements FakeServer.Script {
     }
 
     @Override
-    public Answer answer(Seen request) throws InterruptedException {
+    public Response respond(Request request) throws InterruptedException {
         Matcher lease = LEASE.matcher(request.target());
         if (lease.matches()) {
             return handleLease(request.method(), Long.parseLong(lease.group(1)));
@@ -46,29 +46,29 @@ final class FakeLocks implements FakeServer.Script {
         return place.matches() ? await(Long.parseLong(place.group(1)), Long.parseLong(place.group(2))) : holder();
     }
 
-    private synchronized Answer handleLease(String method, long lease) {
+    private synchronized Response handleLease(String method, long lease) {
         if (!queue.contains(lease)) {
-            return Answer.problem(404, "lease_not_found", "not_applied", false);
+            return Response.problem(404, "lease_not_found", "not_applied", false);
         }
         if (method.equals("DELETE")) {
-            end(lease);
-            return Answer.json(200, "{\"deleted\":0,\"revision\":1}");
+            revoke(lease);
+            return Response.json(200, "{\"deleted\":0,\"revision\":1}");
         }
-        return Answer.json(200, "{\"lease\":" + lease + ",\"ttlMillis\":3000}");
+        return Response.json(200, "{\"lease\":" + lease + ",\"ttlMillis\":3000}");
     }
 
-    private synchronized Answer acquire(Seen request) {
+    private synchronized Response acquire(Request request) {
         boolean queues = request.target().contains("queue");
         if (!queues && !queue.isEmpty()) {
-            return Answer.problem(409, "lock_held", "not_applied", false);
+            return Response.problem(409, "lock_held", "not_applied", false);
         }
-        long lease = byKey.computeIfAbsent(request.header("Idempotency-Key"), key -> enter());
+        long lease = byKey.computeIfAbsent(request.header("Idempotency-Key"), key -> enqueue());
         return queue.get(0) == lease
-                ? Answer.json(201, "{\"name\":\"job\",\"fence\":" + lease + ",\"ttlMillis\":3000}")
-                : Answer.json(202, "{\"name\":\"job\",\"lease\":" + lease + ",\"ttlMillis\":3000}");
+                ? Response.json(201, "{\"name\":\"job\",\"fence\":" + lease + ",\"ttlMillis\":3000}")
+                : Response.json(202, "{\"name\":\"job\",\"lease\":" + lease + ",\"ttlMillis\":3000}");
     }
 
-    private synchronized Answer await(long lease, long millis) throws InterruptedException {
+    private synchronized Response await(long lease, long millis) throws InterruptedException {
         long end = System.nanoTime() + millis * 1_000_000;
         while (queue.indexOf(lease) > 0 && System.nanoTime() < end) {
             wait(Math.max(1, (end - System.nanoTime()) / 1_000_000));
@@ -76,14 +76,14 @@ final class FakeLocks implements FakeServer.Script {
         return queue.indexOf(lease) == 0
                 ? holder()
                 : queue.contains(lease)
-                        ? Answer.problem(409, "lock_held", "not_applied", false)
-                        : Answer.problem(404, "lease_not_found", "not_applied", false);
+                        ? Response.problem(409, "lock_held", "not_applied", false)
+                        : Response.problem(404, "lease_not_found", "not_applied", false);
     }
 
-    private synchronized Answer holder() {
+    private synchronized Response holder() {
         return queue.isEmpty()
-                ? Answer.problem(404, "not_held", "not_applied", false)
-                : Answer.json(
+                ? Response.problem(404, "not_held", "not_applied", false)
+                : Response.json(
                         200,
                         "{\"name\":\"job\",\"fence\":" + queue.get(0)
                                 + ",\"value\":\"here\",\"ttlMillis\":3000,\"remainingMillis\":2500}");

@@ -32,12 +32,12 @@ final class FakeServer implements AutoCloseable {
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("fake-server"));
-    private final List<Seen> seen = new CopyOnWriteArrayList<>();
+    private final List<Request> requests = new CopyOnWriteArrayList<>();
     private volatile Script script;
 
     /** Computes the response to a request. It may block. */
     interface Script {
-        Answer answer(Seen request) throws Exception;
+        Response respond(Request request) throws Exception;
     }
 
     /**
@@ -46,28 +46,28 @@ final class FakeServer implements AutoCloseable {
      * @param target the raw path and query
      * @param body the text, or one character per byte of a binary batch
      */
-    record Seen(String method, String target, Map<String, String> headers, String body) {
+    record Request(String method, String target, Map<String, String> headers, String body) {
         String header(String name) {
             return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
         }
     }
 
     /** A scripted response. Status 0 closes the connection without responding. */
-    record Answer(int status, Map<String, String> headers, String body) {
-        static Answer json(int status, String body) {
-            return new Answer(status, Map.of("Content-Type", "application/json"), body);
+    record Response(int status, Map<String, String> headers, String body) {
+        static Response json(int status, String body) {
+            return new Response(status, Map.of("Content-Type", "application/json"), body);
         }
 
         /** Returns an HTML page, as a server other than Balsa might. */
-        static Answer html(int status) {
-            return new Answer(status, Map.of("Content-Type", "text/html"), "<html>odd</html>");
+        static Response html(int status) {
+            return new Response(status, Map.of("Content-Type", "text/html"), "<html>odd</html>");
         }
 
-        static Answer written(long revision) {
+        static Response written(long revision) {
             return json(200, "{\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":" + revision + "}");
         }
 
-        static Answer found(String key, String value, long revision) {
+        static Response found(String key, String value, long revision) {
             return json(
                     200,
                     "{\"key\":\"" + key + "\",\"value\":\"" + value
@@ -75,26 +75,26 @@ final class FakeServer implements AutoCloseable {
                             + "}");
         }
 
-        static Answer redirect(String url) {
+        static Response redirect(String url) {
             return problem(307, "not_leader", "not_applied", true).with("Location", url);
         }
 
-        static Answer problem(int status, String code, String outcome, boolean retryable) {
-            return new Answer(
+        static Response problem(int status, String code, String outcome, boolean retryable) {
+            return new Response(
                     status,
                     Map.of("Content-Type", "application/problem+json"),
                     "{\"type\":\"x\",\"title\":\"x\",\"status\":" + status + ",\"detail\":\"why\",\"code\":\"" + code
                             + "\",\"retryable\":" + retryable + ",\"outcome\":\"" + outcome + "\",\"modRevision\":57}");
         }
 
-        static Answer drop() {
-            return new Answer(0, Map.of(), "");
+        static Response drop() {
+            return new Response(0, Map.of(), "");
         }
 
-        Answer with(String name, String value) {
+        Response with(String name, String value) {
             Map<String, String> more = new LinkedHashMap<>(headers);
             more.put(name, value);
-            return new Answer(status, more, body);
+            return new Response(status, more, body);
         }
     }
 
@@ -122,13 +122,13 @@ final class FakeServer implements AutoCloseable {
         script = next;
     }
 
-    List<Seen> seen() {
-        return List.copyOf(seen);
+    List<Request> requests() {
+        return List.copyOf(requests);
     }
 
     /** Returns the requests except status queries, which the client sends whenever a call happens to be slow. */
-    List<Seen> calls() {
-        return seen.stream()
+    List<Request> calls() {
+        return requests.stream()
                 .filter(request -> !request.target().equals("/v1/status"))
                 .toList();
     }
@@ -149,14 +149,14 @@ final class FakeServer implements AutoCloseable {
         String body = new String(
                 exchange.getRequestBody().readAllBytes(),
                 isBinary ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
-        Seen request =
-                new Seen(exchange.getRequestMethod(), exchange.getRequestURI().toString(), headers, body);
-        seen.add(request);
-        Answer response;
+        Request request = new Request(
+                exchange.getRequestMethod(), exchange.getRequestURI().toString(), headers, body);
+        requests.add(request);
+        Response response;
         try {
-            response = script.answer(request);
+            response = script.respond(request);
         } catch (Exception interrupted) {
-            response = Answer.drop();
+            response = Response.drop();
         }
         if (response.status() != 0) {
             response.headers()

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeStream implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("fake-stream"));
-    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /** Writes one stream, which is closed when the method returns. */
@@ -86,7 +86,7 @@ final class FakeStream implements AutoCloseable {
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             String target = exchange.getRequestURI().toString();
-            seen.add(target);
+            requests.add(target);
             try {
                 script.serve(target, new EventWriter(exchange));
             } catch (Exception disconnected) {
@@ -105,8 +105,8 @@ final class FakeStream implements AutoCloseable {
     }
 
     /** Returns the path and query of each request, in order. */
-    List<String> seen() {
-        return List.copyOf(seen);
+    List<String> requests() {
+        return List.copyOf(requests);
     }
 
     String url() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param protocol {@code TLSv1.3} or {@code TLSv1.2}
  */
-record FakeTls(SSLContext context, boolean wantsCertificate, String protocol) {
+record FakeTls(SSLContext context, boolean requiresClientCertificate, String protocol) {
     /** Creates an HTTPS server, or a plain HTTP server if {@code tls} is null. */
     static HttpServer create(InetSocketAddress address, @Nullable FakeTls tls) throws IOException {
         if (tls == null) {
@@ -26,7 +26,7 @@ record FakeTls(SSLContext context, boolean wantsCertificate, String protocol) {
             @Override
             public void configure(HttpsParameters parameters) {
                 SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
-                wanted.setNeedClientAuth(tls.wantsCertificate());
+                wanted.setNeedClientAuth(tls.requiresClientCertificate());
                 wanted.setProtocols(new String[] {tls.protocol()});
                 parameters.setSSLParameters(wanted);
             }

@@ -56,18 +56,18 @@ final class HealthCheckTest {
     }
 
     private long renewals(Lease lease) {
-        return server.seen().stream()
+        return server.requests().stream()
                 .filter(seen -> seen.target().contains(lease.id() + "/keepalive"))
                 .count();
     }
 
     @Test
     void candidateIsQueuedOnlyWhileItsCheckPasses() throws Exception {
-        locks.enter();
+        locks.enqueue();
         LeaderElection election = client.elect("job", "", scripted, this::work);
         probes(false);
-        Await.aWhile();
-        assertThat(server.seen()).isEmpty();
+        Await.gracePeriod();
+        assertThat(server.requests()).isEmpty();
         assertThat(election.checkFailure()).contains("it returned false");
         probes(true);
         assertThat(election.checkFailure()).isEmpty();
@@ -104,7 +104,7 @@ final class HealthCheckTest {
         probes(true);
         Held stuck = terms.take();
         probes(false, true);
-        try (Lease control = client.keepAlive(locks.enter())) {
+        try (Lease control = client.keepAlive(locks.enqueue())) {
             long before = renewals(stuck);
             Await.until(() -> renewals(control) >= 3);
             assertThat(renewals(stuck)).isEqualTo(before);

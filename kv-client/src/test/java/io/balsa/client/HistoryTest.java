@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +26,7 @@ final class HistoryTest {
     private final BalsaClient client;
 
     HistoryTest() throws Exception {
-        server = new FakeServer(request -> Answer.json(200, ON));
+        server = new FakeServer(request -> Response.json(200, ON));
         client = BalsaClient.connect(server.url());
     }
 
@@ -37,7 +37,7 @@ final class HistoryTest {
     }
 
     private List<String> requests() {
-        return server.seen().stream()
+        return server.requests().stream()
                 .map(seen -> (seen.method() + " " + seen.target() + " " + seen.body()).strip())
                 .toList();
     }
@@ -49,13 +49,13 @@ final class HistoryTest {
 
     @Test
     void getsAtAPastRevisionAreNeverBatched() {
-        server.script(request -> Answer.json(200, "{" + fields("a", "x", 40) + "}"));
+        server.script(request -> Response.json(200, "{" + fields("a", "x", 40) + "}"));
         var reads = IntStream.range(0, 20)
                 .mapToObj(i -> client.at(57).getAsync("a"))
                 .toList();
         assertThat(reads).map(CompletableFuture::join).allMatch(found -> found.isPresent());
         assertThat(requests()).hasSize(20).containsOnly("GET /v1/kv/a?revision=57");
-        server.script(request -> Answer.problem(404, "key_not_found", "not_applied", false));
+        server.script(request -> Response.problem(404, "key_not_found", "not_applied", false));
         assertThat(client.at(0).get("a")).isEmpty();
         assertThatIllegalArgumentException().isThrownBy(() -> client.at(-1));
     }
@@ -63,7 +63,7 @@ final class HistoryTest {
     @Test
     void listAtAFixedRevisionRequestsEveryPageAtThatRevisionEvenAfterAnEmptyPage() {
         RevisionView view = client.history().pin();
-        server.script(request -> Answer.json(
+        server.script(request -> Response.json(
                 200,
                 request.target().contains("cursor")
                         ? "{\"items\":[{" + fields("a", "x", 40) + "}],\"more\":false}"
@@ -80,7 +80,7 @@ final class HistoryTest {
 
     @Test
     void pinningReadsToARevisionFailsWhenMvccHistoryIsDisabled() {
-        server.script(request -> Answer.json(200, OFF));
+        server.script(request -> Response.json(200, OFF));
         assertThatThrownBy(() -> client.history().pin())
                 .isInstanceOfSatisfying(
                         NotAppliedException.class, off -> assertThat(off.code()).isEqualTo("history_off"))
@@ -89,7 +89,7 @@ final class HistoryTest {
 
     @Test
     void readOfACompactedRevisionFailsWithoutRetryAndReportsTheOldestRevision() {
-        server.script(request -> Answer.json(
+        server.script(request -> Response.json(
                 410, "{\"code\":\"compacted\",\"outcome\":\"not_applied\",\"retryable\":false,\"oldest\":45}"));
         assertThatThrownBy(() -> client.at(3).get("a"))
                 .isInstanceOfSatisfying(
@@ -100,7 +100,7 @@ final class HistoryTest {
 
     @Test
     void listingPastVersionsOfAKeyFetchesEveryPage() {
-        server.script(request -> Answer.json(
+        server.script(request -> Response.json(
                 200,
                 request.target().contains("cursor")
                         ? "{\"items\":[{\"type\":\"put\",\"revision\":40," + fields("a", "x", 40) + "}],\"oldest\":45}"
@@ -119,7 +119,7 @@ final class HistoryTest {
                 .isEqualTo(new HistoryStatus(true, 70, 45, Duration.ofSeconds(5), 12, 1000, Duration.ofMinutes(1)));
         history.enable(HistoryLimits.unchanged().withMaxBytes(1000).withMaxAge(Duration.ofMinutes(1)));
         history.compact(45);
-        server.script(request -> Answer.json(200, OFF));
+        server.script(request -> Response.json(200, OFF));
         assertThat(history.disable()).isEqualTo(new HistoryStatus(false, 70, 70, null, 0, 0, Duration.ZERO));
         assertThat(requests())
                 .containsExactly(
@@ -141,7 +141,7 @@ final class HistoryTest {
             watcher.watch(what, changes -> seen.addAll(changes.changes()));
             assertThat(seen.take()).isEqualTo(Change.put(KeyValue.of("a", "x", 40)));
             assertThat(seen.take()).isEqualTo(Change.delete(Key.of("a"), 41).withPrevious(KeyValue.of("a", "x", 40)));
-            assertThat(stream.seen()).containsExactly("/v1/watch?key=a&from=40&previous");
+            assertThat(stream.requests()).containsExactly("/v1/watch?key=a&from=40&previous");
 
             watcher.typed(Codec.text()).watch(what, (revision, changes) -> typed.addAll(changes));
             assertThat(typed.take().previous()).isEmpty();
@@ -151,8 +151,8 @@ final class HistoryTest {
 
     @Test
     void watchWithPreviousValuesIsRejectedWhenHistoryIsDisabled() throws Exception {
-        server.script(request -> Answer.problem(409, "history_off", "not_applied", false));
-        Heard heard = new Heard();
+        server.script(request -> Response.problem(409, "history_off", "not_applied", false));
+        RecordingListener heard = new RecordingListener();
         client.watch(Watched.key("a").withPrevious(), heard);
         assertThat(heard.next()).startsWith("refused").contains("history_off");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class HostProcessIsolationTest {
                     Thread.getAllStackTraces().keySet().stream()
                             .filter(thread -> !before.contains(thread))
                             .forEach(ofTheClient::add);
-                    return Answer.written(57);
+                    return Response.written(57);
                 });
                 BalsaClient client = BalsaClient.connect(server.url().replace("127.0.0.1", "localhost"))) {
             client.put("k", "v");
@@ -127,7 +127,7 @@ final class HostProcessIsolationTest {
     @Test
     void exceptionsSurviveSerialization() throws Exception {
         try (FakeServer server =
-                        new FakeServer(request -> Answer.problem(412, "precondition_failed", "not_applied", false));
+                        new FakeServer(request -> Response.problem(412, "precondition_failed", "not_applied", false));
                 ServerSocket hole = FakeServer.blackHole();
                 BalsaClient client = BalsaClient.connect(server.url());
                 BalsaClient lost = BalsaClient.connect(FakeServer.url(hole), FakeServer.refusedUrl())) {
@@ -172,7 +172,7 @@ final class HostProcessIsolationTest {
 
     @Test
     void clientCanBeClosedFromAnEventLoopCallback() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.written(57))) {
+        try (FakeServer server = new FakeServer(request -> Response.written(57))) {
             BalsaClient client = BalsaClient.builder()
                     .endpoints(server.url())
                     .callbackExecutor(Runnable::run)

@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** A write under an idempotency key is applied once, however late it is repeated. */
 final class IdempotentWriteTest {
-    private static final Answer FORGOTTEN = Answer.problem(409, "idempotency_key_forgotten", "unknown", false);
-    private static final Answer STATUS = Answer.json(
+    private static final Response FORGOTTEN = Response.problem(409, "idempotency_key_forgotten", "unknown", false);
+    private static final Response STATUS = Response.json(
             200,
             "{\"id\":\"n1\",\"role\":\"leader\",\"term\":2,\"commitIndex\":95,\"lastApplied\":95,\"revision\":90,\"version\":\"x\"}");
 
@@ -30,14 +30,14 @@ final class IdempotentWriteTest {
     void unknownOutcomeIsRetriedWithTheSameIdempotencyKey() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 0 -> Answer.drop();
-            case 1 -> Answer.problem(504, "commit_timeout", "unknown", true);
-            default -> Answer.written(57);
+            case 0 -> Response.drop();
+            case 1 -> Response.problem(504, "commit_timeout", "unknown", true);
+            default -> Response.written(57);
         });
         BalsaClient client = client(server.url());
         assertThat(client.put("k", "v", CallOption.exactlyOnce()).modRevision()).isEqualTo(57);
         client.put("k", "v", CallOption.exactlyOnce());
-        List<String> keys = server.seen().stream()
+        List<String> keys = server.requests().stream()
                 .map(seen -> seen.header("Idempotency-Key"))
                 .toList();
         assertThat(keys).hasSize(4);
@@ -50,10 +50,10 @@ final class IdempotentWriteTest {
     void retriesKeepTheIdempotencySinceRevisionOfTheFirstAttempt() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 1 -> Answer.found("k", "v", 41).with("Kv-Revision", "41");
-            case 2 -> Answer.drop();
-            case 3 -> Answer.problem(504, "commit_timeout", "unknown", true).with("Kv-Revision", "60");
-            default -> Answer.written(61);
+            case 1 -> Response.found("k", "v", 41).with("Kv-Revision", "41");
+            case 2 -> Response.drop();
+            case 3 -> Response.problem(504, "commit_timeout", "unknown", true).with("Kv-Revision", "60");
+            default -> Response.written(61);
         });
         BalsaClient client = client(server.url());
         client.put("k", "v", CallOption.exactlyOnce());
@@ -61,18 +61,18 @@ final class IdempotentWriteTest {
         client.put("k", "v", CallOption.exactlyOnce());
         client.put("k", "v", CallOption.exactlyOnce());
         client.put("k", "v");
-        assertThat(server.seen().stream().map(seen -> seen.header("Idempotency-Since")))
+        assertThat(server.requests().stream().map(seen -> seen.header("Idempotency-Since")))
                 .containsExactly("0", "", "41", "41", "41", "60", "");
     }
 
     @Test
     void retryStopsWithUnknownOutcomeIfTheServerEvictedTheIdempotencyKey() throws Exception {
         AtomicInteger count = new AtomicInteger();
-        FakeServer server = server(request -> count.getAndIncrement() == 0 ? Answer.drop() : FORGOTTEN);
+        FakeServer server = server(request -> count.getAndIncrement() == 0 ? Response.drop() : FORGOTTEN);
         UnknownOutcomeException failure = catchThrowableOfType(
                 UnknownOutcomeException.class, () -> client(server.url()).put("k", "v", CallOption.exactlyOnce()));
         assertThat(failure.code()).isEqualTo("idempotency_key_forgotten");
-        assertThat(server.seen()).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     /** The client was idle while others wrote much, or has only just begun. */
@@ -82,11 +82,11 @@ final class IdempotentWriteTest {
             if (request.target().startsWith("/v1/status")) {
                 return STATUS;
             }
-            return request.header("Idempotency-Since").equals("90") ? Answer.written(91) : FORGOTTEN;
+            return request.header("Idempotency-Since").equals("90") ? Response.written(91) : FORGOTTEN;
         });
         assertThat(client(server.url()).put("k", "v", CallOption.exactlyOnce()).modRevision())
                 .isEqualTo(91);
-        assertThat(server.seen().stream()
+        assertThat(server.requests().stream()
                         .map(seen -> seen.header("Idempotency-Key"))
                         .filter(key -> !key.isEmpty())
                         .distinct())

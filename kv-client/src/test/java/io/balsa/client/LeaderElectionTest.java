@@ -79,7 +79,7 @@ final class LeaderElectionTest {
     void leaderThatLosesItsLockIsInterruptedAndCampaignsAgain() throws Exception {
         elect("a");
         assertThat(next()).isEqualTo("a leads");
-        locks.end(locks.queue().get(0));
+        locks.revoke(locks.queue().get(0));
         assertThat(next()).isEqualTo("a ends, too late");
         assertThat(next()).isEqualTo("a leads");
     }
@@ -111,7 +111,7 @@ final class LeaderElectionTest {
         made.countDown();
         assertThat(next()).isEqualTo("closed");
         Await.until(() -> locks.queue().isEmpty());
-        Await.aWhile();
+        Await.gracePeriod();
         assertThat(locks.queue()).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,10 @@ final class LeaderMonitorTest {
 
     @BeforeEach
     void knowTheFirstAsLeader() throws Exception {
-        first = server(request -> Answer.written(57));
+        first = server(request -> Response.written(57));
         second = server(request -> request.target().equals("/v1/status")
                 ? status("follower")
-                : Answer.redirect(first.url() + request.target()));
+                : Response.redirect(first.url() + request.target()));
         client = BalsaClient.connect(first.url(), second.url());
         opened.add(0, client);
         client.put("k", "v");
@@ -82,7 +82,7 @@ final class LeaderMonitorTest {
             }
             writeArrived.countDown();
             resumed.await();
-            return Answer.written(58).with("Raft-Leader-Url", second.url());
+            return Response.written(58).with("Raft-Leader-Url", second.url());
         });
         var write = client.putAsync("k", "v", PATIENT);
         writeArrived.await();
@@ -97,7 +97,7 @@ final class LeaderMonitorTest {
         assertThat(write).isNotDone();
         resumed.countDown();
         assertThat(write.get().modRevision()).isEqualTo(58);
-        assertThat(second.seen())
+        assertThat(second.requests())
                 .filteredOn(seen -> seen.target().contains("timeout"))
                 .isEmpty();
     }
@@ -108,7 +108,7 @@ final class LeaderMonitorTest {
             if (!request.target().equals("/v1/status")) {
                 resumed.await();
             }
-            return Answer.json(200, status("follower").body().replace("\"term\":2", "\"term\":1"));
+            return Response.json(200, status("follower").body().replace("\"term\":2", "\"term\":1"));
         });
         secondLeads();
         assertThat(failure(client.putAsync("k", "v", PATIENT)).code()).isEqualTo("leader_changed");
@@ -123,10 +123,11 @@ final class LeaderMonitorTest {
         opened.add(0, client);
         client.put("k", "v");
         stop();
-        Answer successor = Answer.json(200, status("leader").body().replace("{", "{\"transferTerm\":2,"));
-        second.script(request -> request.target().equals("/v1/status") ? successor : Answer.written(58));
+        Response successor = Response.json(200, status("leader").body().replace("{", "{\"transferTerm\":2,"));
+        second.script(request -> request.target().equals("/v1/status") ? successor : Response.written(58));
         var sent = client.putAsync("sent", "v", PATIENT);
-        Await.until(() -> first.seen().stream().anyMatch(seen -> seen.target().contains("sent")));
+        Await.until(
+                () -> first.requests().stream().anyMatch(seen -> seen.target().contains("sent")));
         var queued = client.putAsync("queued", "v", PATIENT);
         clock.advance(Duration.ofMillis(200)); // Starts a leader search.
         assertThat(queued.get().modRevision()).isEqualTo(58);
@@ -155,7 +156,9 @@ final class LeaderMonitorTest {
         assertThat(queued.get(SOON_MILLIS, TimeUnit.MILLISECONDS).modRevision()).isEqualTo(58);
         assertThat(failure(sent)).isInstanceOf(UnknownOutcomeException.class);
         assertThat(client.put("k3", "v").modRevision()).isEqualTo(58);
-        assertThat(first.seen()).filteredOn(seen -> seen.method().equals("PUT")).hasSize(2);
+        assertThat(first.requests())
+                .filteredOn(seen -> seen.method().equals("PUT"))
+                .hasSize(2);
     }
 
     @Test
@@ -178,7 +181,7 @@ final class LeaderMonitorTest {
             }
             slowIsAsked.complete(true);
             resumed.await();
-            return Answer.redirect(second.url() + request.target());
+            return Response.redirect(second.url() + request.target());
         });
         CompletableFuture<PutResult> write;
         do {
@@ -204,14 +207,14 @@ final class LeaderMonitorTest {
                 slowIsThere.countDown();
                 resumed.await();
             }
-            return Answer.written(57);
+            return Response.written(57);
         });
         ManualClock clock = new ManualClock();
         BalsaClient single =
                 clock.client(first.url(), second.url()).batching(false).build();
         opened.add(0, single);
         single.put("k", "v");
-        int before = second.seen().size();
+        int before = second.requests().size();
         var slow = single.putAsync("slow", "v", PATIENT);
         slowIsThere.await();
         for (int i = 0; i < 20; i++) {
@@ -219,7 +222,7 @@ final class LeaderMonitorTest {
             single.put("k", "v");
         }
         // Member discovery, which uses real time, may also query the server.
-        assertThat(second.seen().size() - before).isLessThan(4);
+        assertThat(second.requests().size() - before).isLessThan(4);
         resumed.countDown();
         assertThat(slow.handle((value, error) -> true).get()).isTrue();
     }
@@ -239,7 +242,7 @@ final class LeaderMonitorTest {
         first.script(request -> {
             asked.countDown();
             resumed.await();
-            return request.method().equals("POST") ? Answer.json(200, "{\"leader\":\"n2\"}") : Answer.written(57);
+            return request.method().equals("POST") ? Response.json(200, "{\"leader\":\"n2\"}") : Response.written(57);
         });
         var transfer = CompletableFuture.supplyAsync(() -> client.transferLeadership("n2", PATIENT));
         asked.await();
@@ -255,7 +258,7 @@ final class LeaderMonitorTest {
     private void stop() {
         first.script(request -> {
             resumed.await();
-            return request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57);
+            return request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57);
         });
     }
 
@@ -264,13 +267,13 @@ final class LeaderMonitorTest {
             if (request.target().equals("/v1/status")) {
                 return status("leader");
             }
-            return request.method().equals("GET") ? Answer.found("k", "v", 58) : Answer.written(58);
+            return request.method().equals("GET") ? Response.found("k", "v", 58) : Response.written(58);
         });
     }
 
-    private Answer status(String role) {
+    private Response status(String role) {
         questions.release();
-        return Answer.json(
+        return Response.json(
                 200,
                 "{\"id\":\"n2\",\"role\":\"" + role
                         + "\",\"term\":2,\"commitIndex\":1,\"lastApplied\":1,\"revision\":1," + "\"version\":\"x\"}");

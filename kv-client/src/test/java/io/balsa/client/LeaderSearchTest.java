@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class LeaderSearchTest {
     @Test
     void firstWriteReachesTheLeaderWhileAnotherServerIsUnresponsive() throws Exception {
         ServerSocket still = stands();
-        FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Answer.written(57));
+        FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Response.written(57));
         for (int i = 0; i < CLIENTS; i++) {
             BalsaClient client = client(FakeServer.url(still), leader.url());
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
@@ -47,13 +47,13 @@ final class LeaderSearchTest {
     @Test
     void leaderIsFoundOutsideTheConfiguredEndpoints() throws Exception {
         ServerSocket still = stands();
-        FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Answer.written(57));
+        FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Response.written(57));
         FakeServer follower = server(request -> status("follower", leader.url()));
         for (int i = 0; i < CLIENTS; i++) {
             BalsaClient client = client(FakeServer.url(still), follower.url());
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
         }
-        assertThat(follower.seen()).allMatch(LeaderSearchTest::isQuestion);
+        assertThat(follower.requests()).allMatch(LeaderSearchTest::isQuestion);
     }
 
     @Test
@@ -68,14 +68,14 @@ final class LeaderSearchTest {
         CompletableFuture<PutResult> write = client.putAsync("k", "v", PATIENT);
         questions.acquire(3);
         assertThat(write).isNotDone();
-        successor.script(request -> isQuestion(request) ? status("leader", null) : Answer.written(58));
+        successor.script(request -> isQuestion(request) ? status("leader", null) : Response.written(58));
         assertThat(write.get(15, TimeUnit.SECONDS).modRevision()).isEqualTo(58);
     }
 
     /** It keeps the write until there is a leader. */
     @Test
     void writeGoesToAResponsiveServerWhenThereIsNoLeader() throws Exception {
-        FakeServer follower = server(request -> isQuestion(request) ? status("candidate", null) : Answer.written(57));
+        FakeServer follower = server(request -> isQuestion(request) ? status("candidate", null) : Response.written(57));
         for (int i = 0; i < CLIENTS; i++) {
             BalsaClient client = client(FakeServer.refusedUrl(), follower.url());
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
@@ -93,12 +93,12 @@ final class LeaderSearchTest {
                 .hasMessageContaining(FakeServer.url(two) + " (no response yet)");
     }
 
-    private static boolean isQuestion(Seen request) {
+    private static boolean isQuestion(Request request) {
         return request.target().equals("/v1/status");
     }
 
-    private static Answer status(String role, @Nullable String leaderUrl) {
-        return Answer.json(
+    private static Response status(String role, @Nullable String leaderUrl) {
+        return Response.json(
                 200,
                 "{\"id\":\"n2\",\"role\":\"" + role
                         + "\",\"term\":2,\"commitIndex\":1,\"lastApplied\":1,\"revision\":1,"

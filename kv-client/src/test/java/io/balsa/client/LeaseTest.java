@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class LeaseTest {
     private static final Duration TTL = Duration.ofSeconds(3);
-    private static final Answer GRANTED = Answer.json(201, "{\"lease\":1233,\"ttlMillis\":3000}");
-    private static final Answer ENDED = Answer.json(200, "{\"deleted\":2,\"revision\":60}");
-    private static final Answer NOT_FOUND = Answer.problem(404, "lease_not_found", "not_applied", false);
+    private static final Response GRANTED = Response.json(201, "{\"lease\":1233,\"ttlMillis\":3000}");
+    private static final Response ENDED = Response.json(200, "{\"deleted\":2,\"revision\":60}");
+    private static final Response NOT_FOUND = Response.problem(404, "lease_not_found", "not_applied", false);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -53,31 +53,31 @@ final class LeaseTest {
         assertThat(lease.remaining()).isZero();
         Await.until(() -> ends(server) == 1);
         long renewals = renewals(server);
-        Await.aWhile();
-        Await.aWhile();
-        Await.aWhile();
+        Await.gracePeriod();
+        Await.gracePeriod();
+        Await.gracePeriod();
         assertThat(renewals(server)).isEqualTo(renewals);
         assertThat(ends(server)).isEqualTo(1);
         assertThat(lease.lost()).isNotDone();
-        Seen grant = server.seen().get(0);
+        Request grant = server.requests().get(0);
         assertThat(grant.method() + " " + grant.target().replaceAll("\\?.*", "") + " " + grant.body())
                 .isEqualTo("POST /v1/leases {\"ttl\":\"3s\"}");
         assertThat(grant.header("Idempotency-Key")).hasSize(32);
-        assertThat(server.seen().get(1).target()).startsWith("/v1/leases/1233/keepalive");
-        assertThat(server.seen().get(1).header("Idempotency-Key")).isEmpty();
+        assertThat(server.requests().get(1).target()).startsWith("/v1/leases/1233/keepalive");
+        assertThat(server.requests().get(1).header("Idempotency-Key")).isEmpty();
     }
 
     /** Among them are answers that end any other call. */
     @Test
     void renewalContinuesAfterEveryKindOfFailure() throws Exception {
-        List<Answer> failures = List.of(
-                Answer.problem(503, "no_leader", "not_applied", true),
-                Answer.problem(504, "commit_timeout", "unknown", true),
-                Answer.problem(400, "bad_request", "not_applied", false),
-                Answer.html(502),
-                Answer.html(404),
-                Answer.json(200, "{}"),
-                Answer.drop());
+        List<Response> failures = List.of(
+                Response.problem(503, "no_leader", "not_applied", true),
+                Response.problem(504, "commit_timeout", "unknown", true),
+                Response.problem(400, "bad_request", "not_applied", false),
+                Response.html(502),
+                Response.html(404),
+                Response.json(200, "{}"),
+                Response.drop());
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> {
             int next = request.target().contains("keepalive") ? count.getAndIncrement() : failures.size();
@@ -100,7 +100,7 @@ final class LeaseTest {
             }
             if (count.getAndIncrement() > 0) {
                 retried.countDown();
-                return Answer.problem(429, "busy", "not_applied", true);
+                return Response.problem(429, "busy", "not_applied", true);
             }
             try {
                 retried.await();
@@ -121,9 +121,9 @@ final class LeaseTest {
         FakeServer first = server(LeaseTest::good);
         Lease lease = client(first).lease(TTL);
         first.close();
-        Await.aWhile();
-        Await.aWhile();
-        Await.aWhile();
+        Await.gracePeriod();
+        Await.gracePeriod();
+        Await.gracePeriod();
         FakeServer second =
                 new FakeServer(LeaseTest::good, new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()));
         opened.add(second);
@@ -134,7 +134,7 @@ final class LeaseTest {
     @Test
     void leaseLossIsFinalAndReportsItsCause() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive")
-                ? Answer.problem(503, "no_leader", "not_applied", true)
+                ? Response.problem(503, "no_leader", "not_applied", true)
                 : good(request));
         BalsaClient client = client(server);
         Lease lease = client.lease(TTL);
@@ -147,12 +147,12 @@ final class LeaseTest {
         assertThat(lease.isAlive()).isFalse();
         server.script(LeaseTest::good);
         long renewals = renewals(server);
-        Await.aWhile();
-        Await.aWhile();
+        Await.gracePeriod();
+        Await.gracePeriod();
         assertThat(lease.isAlive()).isFalse();
         assertThat(renewals(server)).isEqualTo(renewals);
 
-        long before = server.seen().size();
+        long before = server.requests().size();
         var refused =
                 catchThrowableOfType(NotAppliedException.class, () -> client.put("k", "v", CallOption.lease(lease)));
         assertThat(refused.code()).isEqualTo("lease_lost");
@@ -163,7 +163,7 @@ final class LeaseTest {
                 .hasMessageContaining("lease 1233");
         assertThatThrownBy(() -> client.commit(when().then(put("k", "v", lease))))
                 .hasMessageContaining("lease 1233");
-        assertThat(server.seen()).hasSize((int) before);
+        assertThat(server.requests()).hasSize((int) before);
         lease.close();
         Await.until(() -> ends(server) == 1);
     }
@@ -181,7 +181,7 @@ final class LeaseTest {
         Lease lease = client(server).lease(Duration.ofSeconds(3));
         Await.until(() -> !lease.isAlive());
         mayAnswer.countDown();
-        Await.aWhile();
+        Await.gracePeriod();
         assertThat(lease.isAlive()).isFalse();
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).startsWith("the lease was not renewed within 2000 ms");
     }
@@ -193,7 +193,7 @@ final class LeaseTest {
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).contains("404 lease_not_found");
         assertThat(renewals(server)).isEqualTo(1);
         lease.close();
-        Await.aWhile();
+        Await.gracePeriod();
         assertThat(ends(server)).isZero();
     }
 
@@ -201,7 +201,7 @@ final class LeaseTest {
     void closingTheClientAwaitsRevocationsAndMarksOpenLeasesLost() throws Exception {
         FakeServer server = server(request -> {
             if (request.method().equals("DELETE")) {
-                Await.aWhile();
+                Await.gracePeriod();
             }
             return good(request);
         });
@@ -278,7 +278,7 @@ final class LeaseTest {
     void renewalFailsOverFromAnUnresponsiveLeader() throws Exception {
         CountDownLatch testIsOver = new CountDownLatch(1);
         FakeServer first = server(LeaseTest::good);
-        FakeServer second = server(request -> Answer.redirect(first.url() + request.target()));
+        FakeServer second = server(request -> Response.redirect(first.url() + request.target()));
         BalsaClient client = BalsaClient.connect(first.url(), second.url());
         opened.add(0, client);
         Lease lease = client.lease(TTL);
@@ -301,7 +301,7 @@ final class LeaseTest {
         client.leaseAsync(TTL).cancel(false);
         assertThat(client.leaseAsync(TTL).thenApply(Lease::id).get(30, TimeUnit.SECONDS))
                 .isEqualTo(1233);
-        server.script(request -> Answer.problem(413, "too_large", "not_applied", false));
+        server.script(request -> Response.problem(413, "too_large", "not_applied", false));
         assertThat(client.leaseAsync(TTL))
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
@@ -312,7 +312,7 @@ final class LeaseTest {
     @Test
     void putsWithALeaseOrTtlAreNotBatched() throws Exception {
         FakeServer server = server(request -> request.target().startsWith("/v1/leases")
-                ? Answer.json(201, "{\"lease\":1233,\"ttlMillis\":86400000}")
+                ? Response.json(201, "{\"lease\":1233,\"ttlMillis\":86400000}")
                 : good(request));
         BalsaClient client = client(server);
         Lease lease = client.lease(Duration.ofDays(1));
@@ -325,14 +325,14 @@ final class LeaseTest {
         client.create("c", "v", CallOption.lease(7));
         client.append("q-", "v", CallOption.ttl(Duration.ofDays(365)));
         client.commit(when().then(put("t", "v", lease), put(Key.of("u"), new byte[] {'v'}, 7)));
-        List<String> asked = server.seen().stream()
+        List<String> asked = server.requests().stream()
                 .map(seen -> seen.method() + " " + seen.target())
                 .toList();
         assertThat(asked)
                 .hasSize(44)
                 .contains("PUT /v1/kv/a19?lease=1233", "PUT /v1/kv/b19?ttl=1500ms", "PUT /v1/kv/c?lease=7")
                 .contains("POST /v1/kv/q-?ttl=31536000s");
-        assertThat(server.seen().get(43).body())
+        assertThat(server.requests().get(43).body())
                 .contains("{\"put\":{\"key\":\"t\",\"value\":\"v\",\"lease\":1233}},"
                         + "{\"put\":{\"key\":\"u\",\"value\":\"v\",\"lease\":7}}");
     }
@@ -369,32 +369,32 @@ final class LeaseTest {
                 .hasMessageContaining("Txn.put(key, value, lease)");
     }
 
-    private static Answer good(Seen request) {
+    private static Response good(Request request) {
         if (request.target().startsWith("/v1/leases")) {
             return switch (request.method()) {
                 case "DELETE" -> ENDED;
                 case "GET" ->
-                    Answer.json(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":2500,\"keys\":2}");
+                    Response.json(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":2500,\"keys\":2}");
                 default -> GRANTED;
             };
         }
         return request.target().startsWith("/v1/txn")
-                ? Answer.json(
+                ? Response.json(
                         200,
                         "{\"succeeded\":true,\"revision\":58,\"results\":["
                                 + "{\"version\":1,\"createRevision\":58,\"modRevision\":58},"
                                 + "{\"version\":1,\"createRevision\":58,\"modRevision\":58}]}")
-                : Answer.written(57);
+                : Response.written(57);
     }
 
     private static long renewals(FakeServer server) {
-        return server.seen().stream()
+        return server.requests().stream()
                 .filter(seen -> seen.target().contains("keepalive"))
                 .count();
     }
 
     private static long ends(FakeServer server) {
-        return server.seen().stream()
+        return server.requests().stream()
                 .filter(seen -> seen.method().equals("DELETE"))
                 .count();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class LockTest {
         Held held = lock.acquire(LONG);
         assertThat(held.fence()).isEqualTo(101).isEqualTo(held.id());
         assertThat(held.name()).isEqualTo("job");
-        assertThat(server.seen().get(0).body()).isEqualTo("{\"ttl\":\"3s\",\"value\":\"here \\\"7\\\"\"}");
+        assertThat(server.requests().get(0).body()).isEqualTo("{\"ttl\":\"3s\",\"value\":\"here \\\"7\\\"\"}");
         assertThat(lock.holder())
                 .contains(new Holder("job", 101, "here", Duration.ofSeconds(3), Duration.ofMillis(2_500)));
         held.close();
@@ -63,16 +63,16 @@ final class LockTest {
 
     @Test
     void waitersKeepTheirQueueEntriesAndAcquireInOrder() throws Exception {
-        long other = locks.enter();
+        long other = locks.enqueue();
         CompletableFuture<Held> first = lock.acquireAsync(LONG);
         Await.until(() -> locks.queue().size() == 2);
         CompletableFuture<Held> second = lock.acquireAsync(LONG);
-        Await.until(() -> server.seen().stream()
+        Await.until(() -> server.requests().stream()
                         .filter(seen -> seen.target().contains("keepalive"))
                         .count()
                 >= 4);
         assertThat(first).isNotDone();
-        locks.end(other);
+        locks.revoke(other);
         Held held = first.get(30, TimeUnit.SECONDS);
         assertThat(held.isAlive()).isTrue();
         assertThat(second).isNotDone();
@@ -82,11 +82,11 @@ final class LockTest {
 
     @Test
     void cancelledInterruptedOrTimedOutWaiterLeavesTheQueue() throws Exception {
-        locks.enter();
+        locks.enqueue();
         CompletableFuture<Held> cancelled = lock.acquireAsync(LONG);
         // Its poll shows that the client knows its queue entry. An earlier cancellation takes another path.
         Await.until(() ->
-                server.seen().stream().anyMatch(request -> request.target().contains("place=")));
+                server.requests().stream().anyMatch(request -> request.target().contains("place=")));
         assertThat(locks.queue()).hasSize(2);
         cancelled.cancel(false);
         Await.until(() -> locks.queue().size() == 1);
@@ -117,9 +117,9 @@ final class LockTest {
     @Test
     void retriedAcquireDoesNotQueueTwice() {
         server.script(request -> {
-            Answer answer = locks.answer(request);
+            Response answer = locks.respond(request);
             server.script(locks);
-            return answer.status() == 201 ? Answer.drop() : answer;
+            return answer.status() == 201 ? Response.drop() : answer;
         });
         assertThat(lock.acquire(LONG).fence()).isEqualTo(101);
         assertThat(locks.queue()).containsExactly(101L);
@@ -127,12 +127,12 @@ final class LockTest {
 
     @Test
     void waiterWhoseQueueEntryIsLostRejoinsTheQueue() throws Exception {
-        long other = locks.enter();
+        long other = locks.enqueue();
         CompletableFuture<Held> waits = lock.acquireAsync(LONG);
         Await.until(() -> locks.queue().size() == 2);
-        locks.end(locks.queue().get(1));
+        locks.revoke(locks.queue().get(1));
         Await.until(() -> locks.queue().size() == 2);
-        locks.end(other);
+        locks.revoke(other);
         assertThat(waits.get(30, TimeUnit.SECONDS).fence()).isEqualTo(other + 2);
     }
 
@@ -140,8 +140,8 @@ final class LockTest {
     void writesUnderALockCarryItsFencingToken() {
         Held held = client.lock("a b/ü").acquire(LONG);
         server.script(request -> request.header("If-Fence").isEmpty()
-                ? locks.answer(request)
-                : Answer.problem(409, "fence_lost", "not_applied", false));
+                ? locks.respond(request)
+                : Response.problem(409, "fence_lost", "not_applied", false));
         List<Runnable> writes = List.of(
                 () -> client.put("k", "v", CallOption.fence(held)),
                 () -> client.delete("k", CallOption.fence(held)),
@@ -150,17 +150,17 @@ final class LockTest {
                 () -> client.commit(Txn.when().then(Txn.put("k", "v")), CallOption.fence(held)));
         for (Runnable write : writes) {
             assertThatThrownBy(write::run).isInstanceOf(FenceLostException.class);
-            assertThat(server.seen().get(server.seen().size() - 1).header("If-Fence"))
+            assertThat(server.requests().get(server.requests().size() - 1).header("If-Fence"))
                     .isEqualTo("a%20b%2F%C3%BC=101");
         }
-        int asked = server.seen().size();
+        int asked = server.requests().size();
         held.close();
         for (Runnable write : writes) {
             assertThatThrownBy(write::run)
                     .isInstanceOf(FenceLostException.class)
                     .hasMessageContaining("it was closed");
         }
-        assertThat(server.seen().stream()
+        assertThat(server.requests().stream()
                         .skip(asked)
                         .filter(seen -> seen.method().equals("PUT")))
                 .isEmpty();
@@ -170,11 +170,11 @@ final class LockTest {
     void acquireRestartsWithANewIdempotencyKeyAfterLeaseNotFound() {
         server.script(request -> {
             server.script(locks);
-            return Answer.problem(404, "lease_not_found", "not_applied", false);
+            return Response.problem(404, "lease_not_found", "not_applied", false);
         });
         assertThat(lock.acquire(LONG).fence()).isEqualTo(101);
-        assertThat(server.seen().get(1).header("Idempotency-Key"))
-                .isNotEqualTo(server.seen().get(0).header("Idempotency-Key"));
+        assertThat(server.requests().get(1).header("Idempotency-Key"))
+                .isNotEqualTo(server.requests().get(0).header("Idempotency-Key"));
     }
 
     @Test
@@ -183,7 +183,7 @@ final class LockTest {
         CountDownLatch mayRespond = new CountDownLatch(1);
         server.script(request -> {
             server.script(locks);
-            Answer granted = locks.answer(request);
+            Response granted = locks.respond(request);
             caller.interrupt();
             mayRespond.await();
             return granted;
@@ -198,9 +198,9 @@ final class LockTest {
     void tryAcquireSucceedsWhileTheSameClientIsStillReleasingTheLock() {
         server.script(request -> {
             if (request.method().equals("DELETE")) {
-                Await.aWhile();
+                Await.gracePeriod();
             }
-            return locks.answer(request);
+            return locks.respond(request);
         });
         lock.acquire(LONG).close();
         lock.tryAcquire().orElseThrow().close();
@@ -212,7 +212,7 @@ final class LockTest {
         CountDownLatch attached = new CountDownLatch(1);
         server.script(request -> {
             attached.await();
-            return locks.answer(request);
+            return locks.respond(request);
         });
         try (BalsaClient direct = BalsaClient.builder()
                 .endpoints(server.url())
@@ -223,12 +223,12 @@ final class LockTest {
             attached.countDown();
             assertThatThrownBy(held::join).hasCauseInstanceOf(IllegalStateException.class);
         }
-        assertThat(server.seen()).noneMatch(request -> request.method().equals("POST"));
+        assertThat(server.requests()).noneMatch(request -> request.method().equals("POST"));
     }
 
     @Test
     void permanentRejectionsAndInvalidArgumentsFailImmediately() {
-        server.script(request -> Answer.problem(413, "too_large", "not_applied", false));
+        server.script(request -> Response.problem(413, "too_large", "not_applied", false));
         assertThatThrownBy(() -> lock.acquire(LONG)).hasMessageContaining("too_large");
         assertThatThrownBy(() -> client.lock("")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> lock.ttl(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
@@ -237,10 +237,10 @@ final class LockTest {
 
     @Test
     void lockHolderWatchLogsAnOutageOnceWithoutAStackTrace() {
-        long holder = locks.enter();
+        long holder = locks.enqueue();
         server.script(request -> request.target().startsWith("/v1/watch")
-                ? Answer.json(200, "{\"type\":\"progress\",\"revision\":1}\n")
-                : Answer.problem(503, "no_leader", "not_applied", true));
+                ? Response.json(200, "{\"type\":\"progress\",\"revision\":1}\n")
+                : Response.problem(503, "no_leader", "not_applied", true));
         AtomicInteger reads = new AtomicInteger();
         ClientObserver counter = new ClientObserver() {
             @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HostResolver;
@@ -66,7 +66,7 @@ final class NettyTransportTest {
     @Test
     void requestAndResponseAreTransmittedUnchanged() throws Exception {
         try (FakeServer server =
-                        new FakeServer(request -> Answer.json(201, "{}").with("Location", "there"));
+                        new FakeServer(request -> Response.json(201, "{}").with("Location", "there"));
                 HttpTransport transport = transport(1)) {
             Exchange exchange = transport.open(
                     Endpoint.parse(server.url()),
@@ -77,7 +77,7 @@ final class NettyTransportTest {
             assertThat(reply.location()).isEqualTo("there");
             assertThat(reply.retryAfter()).isEmpty();
             assertThat(reply.body()).asString().isEqualTo("{}");
-            assertThat(server.seen()).singleElement().satisfies(seen -> {
+            assertThat(server.requests()).singleElement().satisfies(seen -> {
                 assertThat(seen.target()).isEqualTo("/v1/kv/a%2Fb%20?x=%C3%A4");
                 assertThat(seen.header("If-Match")).isEqualTo("\"7\"");
                 assertThat(seen.header("Content-Length")).isEqualTo("1");
@@ -88,19 +88,19 @@ final class NettyTransportTest {
 
     @Test
     void emptyValueIsSentWithContentLengthZero() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             Exchange exchange = transport.open(Endpoint.parse(server.url()), put("/empty", ""));
             exchange.start();
             exchange.reply().get();
-            assertThat(server.seen().get(0).header("Content-Length")).isEqualTo("0");
+            assertThat(server.requests().get(0).header("Content-Length")).isEqualTo("0");
         }
     }
 
     /** Again and again, at whatever moment between the start and the answer it comes. */
     @Test
     void abortedRequestReportsWhetherItWasSentAndDoesNotBlockTheNextRequest() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"))) {
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"))) {
             Endpoint endpoint = Endpoint.parse(server.url());
             int neverSent = 0;
             for (int i = 0; i < TRIES; i++) {
@@ -126,7 +126,7 @@ final class NettyTransportTest {
                     String target = "/given-up/" + i;
                     if (!sent) {
                         neverSent++;
-                        assertThat(server.seen())
+                        assertThat(server.requests())
                                 .noneMatch(seen -> seen.target().equals(target));
                     }
                 }
@@ -138,7 +138,7 @@ final class NettyTransportTest {
     /** It may be on its way to the server at that very moment: then it goes on. */
     @Test
     void abortUnsentReturnsTrueOnlyIfTheRequestIsNeverSent() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"))) {
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"))) {
             Endpoint endpoint = Endpoint.parse(server.url());
             int givenUp = 0;
             for (int i = 0; i < TRIES; i++) {
@@ -157,7 +157,7 @@ final class NettyTransportTest {
                         Exchange next = transport.open(endpoint, put("/next", "x"));
                         next.start();
                         next.reply().get(5, TimeUnit.SECONDS);
-                        assertThat(server.seen())
+                        assertThat(server.requests())
                                 .noneMatch(seen -> seen.target().equals(target));
                     } else {
                         assertThat(exchange.reply().get(5, TimeUnit.SECONDS).status())
@@ -181,7 +181,7 @@ final class NettyTransportTest {
         CountDownLatch answer = new CountDownLatch(1);
         try (FakeServer server = new FakeServer(request -> {
                     answer.await();
-                    return Answer.json(200, "{}");
+                    return Response.json(200, "{}");
                 });
                 HttpTransport transport = transport(1)) {
             Endpoint endpoint = Endpoint.parse(server.url());
@@ -194,13 +194,13 @@ final class NettyTransportTest {
             answer.countDown();
             assertThat(first.reply().get().status()).isEqualTo(200);
             assertThat(third.reply().get().status()).isEqualTo(200);
-            assertThat(server.seen()).extracting(FakeServer.Seen::target).containsExactly("/first", "/third");
+            assertThat(server.requests()).extracting(FakeServer.Request::target).containsExactly("/first", "/third");
         }
     }
 
     @Test
     void requestFailsWithoutBeingSentIfItsBodySupplierThrows() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             Endpoint endpoint = Endpoint.parse(server.url());
             Exchange exchange = transport.open(endpoint, put("/broken", () -> {
@@ -235,11 +235,11 @@ final class NettyTransportTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.3")
     void everyResolvedAddressOfAHostIsTried() throws Exception {
         InetAddress[] addresses = {InetAddress.getAllByName("127.0.0.3")[0], InetAddress.getAllByName("127.0.0.1")[0]};
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport = transport(host -> addresses)) {
             assertThat(answer(transport, "http://two-addresses:" + server.port()))
                     .isEqualTo(200);
-            assertThat(server.seen().get(0).header("Host")).isEqualTo("two-addresses:" + server.port());
+            assertThat(server.requests().get(0).header("Host")).isEqualTo("two-addresses:" + server.port());
         }
     }
 
@@ -256,7 +256,7 @@ final class NettyTransportTest {
         try (HttpTransport transport = transport(remembering)) {
             String url;
             // Else the next request may still go to the old connection, and end with it.
-            Answer last = Answer.json(200, "{}").with("Connection", "close");
+            Response last = Response.json(200, "{}").with("Connection", "close");
             try (FakeServer old = new FakeServer(request -> last)) {
                 url = "http://moves:" + old.port();
                 assertThat(answer(transport, url)).isEqualTo(200);
@@ -264,9 +264,9 @@ final class NettyTransportTest {
             now.set(InetAddress.getAllByName("127.0.0.3"));
             int port = Endpoint.parse(url).port();
             try (FakeServer moved =
-                    new FakeServer(request -> Answer.json(201, "{}"), new InetSocketAddress("127.0.0.3", port))) {
+                    new FakeServer(request -> Response.json(201, "{}"), new InetSocketAddress("127.0.0.3", port))) {
                 assertThat(answer(transport, url)).isEqualTo(201);
-                assertThat(moved.seen()).hasSize(1);
+                assertThat(moved.requests()).hasSize(1);
             }
         }
     }
@@ -294,7 +294,7 @@ final class NettyTransportTest {
             }
             return InetAddress.getAllByName("127.0.0.1");
         };
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport =
                         new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 20, resolver, null, Observers.NONE)) {
             for (int i = 0; i < 20; i++) {
@@ -329,7 +329,7 @@ final class NettyTransportTest {
     @ValueSource(strings = {"[::ffff:127.0.0.1]", "[::ffff:7f00:1]"})
     void connectsToAnIpv4MappedIpv6Address(String host) throws Exception {
         assumeTrue(!host.contains("%") || NetworkInterface.getByName("lo") != null, "no interface is named lo");
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             assertThat(answer(transport, "http://" + host + ":" + server.port()))
                     .isEqualTo(200);
@@ -378,7 +378,7 @@ final class NettyTransportTest {
 
     @Test
     void oversizedResponseFailsTheExchange() throws Exception {
-        try (FakeServer server = new FakeServer(request -> Answer.json(200, "x".repeat((64 << 20) + 1)));
+        try (FakeServer server = new FakeServer(request -> Response.json(200, "x".repeat((64 << 20) + 1)));
                 HttpTransport transport = transport(1)) {
             Exchange exchange = transport.open(Endpoint.parse(server.url()), put("/long", "x"));
             exchange.start();
@@ -394,7 +394,7 @@ final class NettyTransportTest {
         CountDownLatch answer = new CountDownLatch(1);
         try (FakeServer server = new FakeServer(request -> {
             answer.await();
-            return Answer.json(200, "{}");
+            return Response.json(200, "{}");
         })) {
             Endpoint endpoint = Endpoint.parse(server.url());
             HttpTransport transport = transport(2);

@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -89,10 +89,10 @@ final class ObserverTest extends BatchFixture {
     /** Nobody waits here: the end is told before the caller hears of it. */
     @Test
     void observerSeesEachAttemptAndTheOutcomeBeforeTheCallReturns() throws Exception {
-        FakeServer leader = server(request -> Answer.written(57));
+        FakeServer leader = server(request -> Response.written(57));
         FakeServer follower = server(request -> request.method().equals("PUT")
-                ? Answer.redirect(leader.url())
-                : Answer.problem(404, "key_not_found", "not_applied", false));
+                ? Response.redirect(leader.url())
+                : Response.problem(404, "key_not_found", "not_applied", false));
         BalsaClient client = observed(new Diary(), follower.url());
         client.put("k", "v");
         assertThat(heard())
@@ -105,7 +105,7 @@ final class ObserverTest extends BatchFixture {
                         "done");
         assertThat(client.get("k", CallOption.consistency(Consistency.STALE))).isEmpty();
         assertThat(heard()).containsExactly("get k", follower.url() + ": null", "done");
-        leader.script(request -> Answer.problem(412, "precondition_failed", "not_applied", false));
+        leader.script(request -> Response.problem(412, "precondition_failed", "not_applied", false));
         assertThatThrownBy(() -> client.create("k", "v")).isInstanceOf(PreconditionFailedException.class);
         assertThat(heard())
                 .containsExactly(
@@ -118,10 +118,10 @@ final class ObserverTest extends BatchFixture {
 
     @Test
     void cancelledCallIsReportedToTheObserver() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = observed(new Diary(), server.url());
         CompletableFuture<PutResult> call = client.putAsync("k", "v");
-        keepBusy(call);
+        awaitInFlight(call);
         call.cancel(false);
         assertThatThrownBy(call::join).isInstanceOf(CancellationException.class);
         assertThat(heard()).contains("put k", "CancellationException").doesNotContain("done");
@@ -129,21 +129,21 @@ final class ObserverTest extends BatchFixture {
 
     @Test
     void tracingHeadersFromTheObserverAreSentOnSingleAndBatchRequests() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = observed(new Diary(), server.url());
         headers = Map.of("traceparent", "one");
-        keepBusy(client.putAsync("k", "v"));
+        awaitInFlight(client.putAsync("k", "v"));
         headers = Map.of();
         CompletableFuture<?> without = client.putAsync("k", "v");
         headers = Map.of("traceparent", "two", "Authorization", "x", "if-match", "x", "a", "b\r\nc: d");
         CompletableFuture<?> with = client.putAsync("k", "v", CallOption.exactlyOnce());
-        firstMayEnd.countDown();
+        releaseFirst.countDown();
         without.get();
         with.get();
-        assertThat(server.seen())
-                .extracting((Seen seen) -> seen.header("traceparent"))
+        assertThat(server.requests())
+                .extracting((Request seen) -> seen.header("traceparent"))
                 .containsExactly("one", "two");
-        Seen batch = server.seen().get(1);
+        Request batch = server.requests().get(1);
         assertThat(batch.header("Content-Type")).isEqualTo("application/vnd.balsa.batch");
         assertThat(batch.header("Idempotency-Since")).isNotEmpty();
         assertThat(batch.headers()).doesNotContainKeys("authorization", "if-match", "a", "c");
@@ -151,7 +151,7 @@ final class ObserverTest extends BatchFixture {
 
     @Test
     void throwingObserverDoesNotAffectTheCall() throws Exception {
-        FakeServer server = server(request -> Answer.written(57));
+        FakeServer server = server(request -> Response.written(57));
         ClientObserver broken = new ClientObserver() {
             @Override
             public CallObserver called(CallInfo call) {
@@ -180,12 +180,12 @@ final class ObserverTest extends BatchFixture {
         DistributedLock job = client.lock("job").ttl(Duration.ofSeconds(3));
         job.acquire(Duration.ofSeconds(10));
         heard();
-        locks.end(locks.queue().get(0));
+        locks.revoke(locks.queue().get(0));
         assertThat(next()).isEqualTo("lost LOCK job");
         LeaderElection election = job.elect(held -> Thread.currentThread().join());
         opened.add(0, election);
         Await.until(election::isLeader);
-        locks.end(locks.queue().get(0));
+        locks.revoke(locks.queue().get(0));
         assertThat(next()).isEqualTo("lost LEADERSHIP job");
         Await.until(election::isLeader);
         client.close(); // What it takes along is not lost: somebody wanted that.

@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ final class OverloadsTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = new FakeServer(request -> Answer.written(57));
+        server = new FakeServer(request -> Response.written(57));
         client = BalsaClient.connect(server.url());
     }
 
@@ -58,7 +58,7 @@ final class OverloadsTest {
         client.compareAndSetAsync("k", BYTES, 57).join();
         client.compareAndSetAsync(KEY, "v", 57).join();
         assertThat(asked()).containsOnly("PUT /v1/kv/k v").hasSize(16);
-        assertThat(server.seen().stream()
+        assertThat(server.requests().stream()
                         .map(seen -> seen.header("If-None-Match") + seen.header("If-Match"))
                         .toList())
                 .containsExactly(
@@ -67,7 +67,7 @@ final class OverloadsTest {
 
     @Test
     void rangesAndPrefixesAcceptTextAndBytes() {
-        server.script(request -> Answer.json(200, "{\"deleted\":2,\"count\":2}"));
+        server.script(request -> Response.json(200, "{\"deleted\":2,\"count\":2}"));
         client.count(ListQuery.between("a", null));
         client.count(ListQuery.range(Key.of("a"), null));
         client.deletePrefix(Key.of("a/"));
@@ -82,7 +82,7 @@ final class OverloadsTest {
 
     @Test
     void asyncMembershipChangesSendTheExpectedRequests() {
-        server.script(request -> Answer.json(200, CLUSTER));
+        server.script(request -> Response.json(200, CLUSTER));
         NewMember member = NewMember.of("n4", "h:1").asLearner().atRevision(7);
         client.addMember(member);
         assertThat(client.addMemberAsync(member).join().membershipRevision()).isEqualTo(8);
@@ -90,7 +90,7 @@ final class OverloadsTest {
         assertThat(asked())
                 .containsOnly("POST /v1/cluster/members {\"id\":\"n4\",\"raftAddress\":\"h:1\",\"promote\":false}")
                 .hasSize(3);
-        assertThat(server.seen()).allMatch(seen -> seen.header("If-Match").equals("\"7\""));
+        assertThat(server.requests()).allMatch(seen -> seen.header("If-Match").equals("\"7\""));
         client.promoteMemberAsync("n4", null).join();
         client.removeMemberAsync("n4", 8L).join();
         assertThat(client.transferLeadershipAsync("n1").join()).isEqualTo("n1");
@@ -103,10 +103,10 @@ final class OverloadsTest {
 
     @Test
     void holderOfAFreeLockIsEmptyInBlockingAndAsyncForms() {
-        server.script(request -> Answer.problem(404, "not_held", "not_applied", false));
+        server.script(request -> Response.problem(404, "not_held", "not_applied", false));
         assertThat(client.lock("job").holder()).isEmpty();
         assertThat(client.lock("job").holderAsync().join()).isEmpty();
-        server.script(request -> Answer.problem(403, "forbidden", "not_applied", false));
+        server.script(request -> Response.problem(403, "forbidden", "not_applied", false));
         assertThatThrownBy(() -> client.lock("job").holderAsync().join())
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(ForbiddenException.class);
@@ -133,8 +133,8 @@ final class OverloadsTest {
     }
 
     private List<String> asked() {
-        return server.seen().stream()
-                .map((Seen seen) -> seen.method() + " " + seen.target() + " " + seen.body())
+        return server.requests().stream()
+                .map((Request seen) -> seen.method() + " " + seen.target() + " " + seen.body())
                 .toList();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,13 +33,13 @@ final class RetryTest {
 
     @Test
     void writeFollowsTheRedirectWithMethodBodyAndConditionAndRemembersTheLeader() throws Exception {
-        FakeServer leader = server(request -> Answer.written(57));
-        FakeServer follower = server(request -> Answer.redirect(leader.url() + request.target()));
+        FakeServer leader = server(request -> Response.written(57));
+        FakeServer follower = server(request -> Response.redirect(leader.url() + request.target()));
         BalsaClient client = client(follower.url());
         client.compareAndSet("k", "first", 3);
         client.put("k", "second");
         assertThat(follower.calls()).hasSize(1);
-        assertThat(leader.calls()).extracting(FakeServer.Seen::body).containsExactly("first", "second");
+        assertThat(leader.calls()).extracting(FakeServer.Request::body).containsExactly("first", "second");
         assertThat(leader.calls().get(0).method()).isEqualTo("PUT");
         assertThat(leader.calls().get(0).header("If-Match")).isEqualTo("\"3\"");
     }
@@ -47,10 +47,10 @@ final class RetryTest {
     @Test
     void leaderLeaseReadsGoToTheLeaderWhileDefaultReadsStayOnTheFollower() throws Exception {
         FakeServer leader = server(
-                request -> request.method().equals("PUT") ? Answer.written(57) : Answer.found("k", "leader's", 57));
+                request -> request.method().equals("PUT") ? Response.written(57) : Response.found("k", "leader's", 57));
         FakeServer follower = server(request -> request.method().equals("PUT")
-                ? Answer.redirect(leader.url() + request.target())
-                : Answer.found("k", "follower's", 57));
+                ? Response.redirect(leader.url() + request.target())
+                : Response.found("k", "follower's", 57));
         BalsaClient client = client(follower.url());
         client.put("k", "v");
         assertThat(client.get("k").orElseThrow().valueText()).isEqualTo("follower's");
@@ -62,7 +62,7 @@ final class RetryTest {
 
     @Test
     void spaceQuotaErrorIsNotRetriedAndReportsTheLimit() throws Exception {
-        FakeServer full = server(request -> Answer.json(507, NO_ROOM));
+        FakeServer full = server(request -> Response.json(507, NO_ROOM));
         SpaceQuotaException failure = catchThrowableOfType(
                 SpaceQuotaException.class, () -> client(full.url()).put("k", "v"));
         assertThat(failure.code()).isEqualTo("space_quota");
@@ -75,7 +75,8 @@ final class RetryTest {
     @Test
     void writeOutcomeIsUnknownIfAQuotaErrorFollowsALostResponse() throws Exception {
         AtomicInteger count = new AtomicInteger();
-        FakeServer full = server(request -> count.getAndIncrement() == 0 ? Answer.drop() : Answer.json(507, NO_ROOM));
+        FakeServer full =
+                server(request -> count.getAndIncrement() == 0 ? Response.drop() : Response.json(507, NO_ROOM));
         UnknownOutcomeException failure = catchThrowableOfType(
                 UnknownOutcomeException.class, () -> client(full.url()).put("k", "v", CallOption.exactlyOnce()));
         assertThat(failure.code()).isEqualTo("space_quota");
@@ -85,8 +86,8 @@ final class RetryTest {
     @Test
     void readsFailOverToADiscoveredServerWhenTheConfiguredOneDies() throws Exception {
         FakeServer leader =
-                server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
-        FakeServer only = server(request -> Answer.redirect(leader.url() + request.target()));
+                server(request -> request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57));
+        FakeServer only = server(request -> Response.redirect(leader.url() + request.target()));
         BalsaClient client = client(only.url());
         client.put("k", "v");
         only.close();
@@ -98,17 +99,17 @@ final class RetryTest {
     @Test
     void nonBalsaEndpointIsSkipped() throws Exception {
         // A redirect to TLS is followed, so it leads to a server of this test.
-        FakeServer plain = server(request -> Answer.html(404));
+        FakeServer plain = server(request -> Response.html(404));
         FakeServer balsa =
-                server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
-        for (Answer odd : List.of(
-                Answer.html(404),
-                Answer.html(401),
-                Answer.html(200),
-                Answer.html(302).with("Location", "http://login.example/"),
-                Answer.html(308).with("Location", "https://127.0.0.1:" + plain.port() + "/"),
-                Answer.json(404, "{\"error\":\"no such route\"}"),
-                Answer.json(200, "{\"ok\":true}"))) {
+                server(request -> request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57));
+        for (Response odd : List.of(
+                Response.html(404),
+                Response.html(401),
+                Response.html(200),
+                Response.html(302).with("Location", "http://login.example/"),
+                Response.html(308).with("Location", "https://127.0.0.1:" + plain.port() + "/"),
+                Response.json(404, "{\"error\":\"no such route\"}"),
+                Response.json(200, "{\"ok\":true}"))) {
             FakeServer other = server(request -> odd);
             for (int i = 0; i < 8; i++) {
                 BalsaClient client = client(other.url(), balsa.url());
@@ -121,8 +122,8 @@ final class RetryTest {
 
     @Test
     void callFailsImmediatelyWhenNoEndpointIsABalsaServer() throws Exception {
-        FakeServer one = server(request -> Answer.html(404));
-        FakeServer two = server(request -> Answer.html(401));
+        FakeServer one = server(request -> Response.html(404));
+        FakeServer two = server(request -> Response.html(401));
         BalsaClient client = client(one.url(), two.url());
         assertThatThrownBy(() -> client.get("k", PATIENT))
                 .isInstanceOf(NotAppliedException.class)
@@ -135,13 +136,13 @@ final class RetryTest {
 
     @Test
     void clientSwitchesToTheNewLeaderAfterTheCachedLeaderDies() throws Exception {
-        FakeServer next = server(request -> Answer.written(58));
-        FakeServer old = server(request -> Answer.written(57));
-        FakeServer follower = server(request -> Answer.redirect(old.url() + request.target()));
+        FakeServer next = server(request -> Response.written(58));
+        FakeServer old = server(request -> Response.written(57));
+        FakeServer follower = server(request -> Response.redirect(old.url() + request.target()));
         BalsaClient client = client(follower.url());
         assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
         old.close();
-        follower.script(request -> Answer.redirect(next.url() + request.target()));
+        follower.script(request -> Response.redirect(next.url() + request.target()));
         // Idempotent, since the connection may die after the request left.
         assertThat(client.put("k", "v", CallOption.exactlyOnce()).modRevision()).isEqualTo(58);
         assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
@@ -150,24 +151,24 @@ final class RetryTest {
 
     @Test
     void clientStopsUsingTheCachedLeaderAfterANoLeaderError() throws Exception {
-        FakeServer old = server(request -> Answer.written(57));
-        FakeServer follower = server(request -> Answer.redirect(old.url() + request.target()));
+        FakeServer old = server(request -> Response.written(57));
+        FakeServer follower = server(request -> Response.redirect(old.url() + request.target()));
         BalsaClient client = client(follower.url());
         client.put("k", "v");
-        old.script(request -> Answer.problem(503, "no_leader", "not_applied", true));
-        follower.script(request -> Answer.written(58));
+        old.script(request -> Response.problem(503, "no_leader", "not_applied", true));
+        follower.script(request -> Response.written(58));
         assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
         assertThat(old.calls()).hasSize(2);
     }
 
     @Test
     void redirectLoopIsRetriedWithBackoff() throws Exception {
-        FakeServer one = server(request -> Answer.written(1));
-        FakeServer two = server(request -> Answer.redirect(one.url() + request.target()));
+        FakeServer one = server(request -> Response.written(1));
+        FakeServer two = server(request -> Response.redirect(one.url() + request.target()));
         CountDownLatch started = new CountDownLatch(1);
         one.script(request -> {
             started.await(); // A call that starts with only one known server schedules no leader check.
-            return Answer.redirect(two.url() + request.target());
+            return Response.redirect(two.url() + request.target());
         });
         var write = clientOnManualClock(one.url()).putAsync("k", "v", PATIENT);
         started.countDown();
@@ -187,7 +188,7 @@ final class RetryTest {
 
     @Test
     void refusedConnectionGoesToTheNextEndpoint() throws Exception {
-        FakeServer alive = server(request -> Answer.written(57));
+        FakeServer alive = server(request -> Response.written(57));
         for (int i = 0; i < 6; i++) {
             // A fresh client each time: the first endpoint is chosen at random.
             BalsaClient client = client(FakeServer.refusedUrl(), FakeServer.refusedUrl(), alive.url());
@@ -202,9 +203,9 @@ final class RetryTest {
     void writeIsRetriedAfterNoLeaderAndBusyRejections() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 0 -> Answer.problem(503, "no_leader", "not_applied", true);
-            case 1 -> Answer.problem(429, "busy", "not_applied", true);
-            default -> Answer.written(57);
+            case 0 -> Response.problem(503, "no_leader", "not_applied", true);
+            case 1 -> Response.problem(429, "busy", "not_applied", true);
+            default -> Response.written(57);
         });
         assertThat(client(server.url()).put("k", "v").modRevision()).isEqualTo(57);
         assertThat(server.calls()).hasSize(3);
@@ -212,22 +213,22 @@ final class RetryTest {
 
     @Test
     void retryAfterOfABusyServerIsHonouredUpToACap() throws Exception {
-        assertThat(retryDelayAfter(Answer.problem(429, "busy", "not_applied", true)))
+        assertThat(retryDelayAfter(Response.problem(429, "busy", "not_applied", true)))
                 .isBetween(Duration.ofMillis(250), Duration.ofMillis(500));
     }
 
     /** An election takes a tenth of a second, and Retry-After cannot say less than a whole one. */
     @Test
     void noLeaderErrorIsRetriedSoonerThanRetryAfter() throws Exception {
-        assertThat(retryDelayAfter(Answer.problem(503, "no_leader", "not_applied", true)))
+        assertThat(retryDelayAfter(Response.problem(503, "no_leader", "not_applied", true)))
                 .isLessThanOrEqualTo(Duration.ofMillis(5));
     }
 
-    private Duration retryDelayAfter(Answer refusal) throws Exception {
+    private Duration retryDelayAfter(Response refusal) throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 0 -> refusal.with("Retry-After", "3600");
-            default -> Answer.written(57);
+            default -> Response.written(57);
         });
         var write = clientOnManualClock(server.url()).putAsync("k", "v");
         Duration delay = clock.awaitBackoff();
@@ -240,7 +241,7 @@ final class RetryTest {
 
     @Test
     void permanentRejectionIsNotRetried() throws Exception {
-        FakeServer server = server(request -> Answer.problem(413, "too_large", "not_applied", false));
+        FakeServer server = server(request -> Response.problem(413, "too_large", "not_applied", false));
         BalsaClient client = client(server.url());
         var failure = catchThrowableOfType(NotAppliedException.class, () -> client.put("k", "v"));
         assertThat(failure.code()).isEqualTo("too_large");
@@ -249,12 +250,12 @@ final class RetryTest {
 
     @Test
     void unknownOutcomeIsNeverRetriedWithoutAnIdempotencyKey() throws Exception {
-        for (Answer answer : List.of(
-                Answer.problem(504, "commit_timeout", "unknown", true),
-                Answer.problem(503, "leader_changed", "unknown", true),
-                Answer.json(503, "<html>from a proxy</html>"),
-                Answer.json(502, ""),
-                Answer.drop())) {
+        for (Response answer : List.of(
+                Response.problem(504, "commit_timeout", "unknown", true),
+                Response.problem(503, "leader_changed", "unknown", true),
+                Response.json(503, "<html>from a proxy</html>"),
+                Response.json(502, ""),
+                Response.drop())) {
             FakeServer server = server(request -> answer);
             BalsaClient client = client(server.url());
             assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
@@ -268,8 +269,8 @@ final class RetryTest {
     void outcomeStaysUnknownWhenLaterAttemptsAreRejected() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> count.getAndIncrement() == 0
-                ? Answer.problem(504, "commit_timeout", "unknown", true)
-                : Answer.problem(503, "no_leader", "not_applied", true));
+                ? Response.problem(504, "commit_timeout", "unknown", true)
+                : Response.problem(503, "no_leader", "not_applied", true));
         var write = clientOnManualClock(server.url()).putAsync("k", "v", CallOption.idempotencyKey("mine"), PATIENT);
         clock.advance(clock.awaitBackoff());
         clock.awaitBackoff();
@@ -282,10 +283,10 @@ final class RetryTest {
     void readIsRetriedAfterEveryTransientFailure() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 0 -> Answer.drop();
-            case 1 -> Answer.json(502, "");
-            case 2 -> Answer.problem(504, "read_timeout", "not_applied", true);
-            default -> Answer.found("k", "v", 57);
+            case 0 -> Response.drop();
+            case 1 -> Response.json(502, "");
+            case 2 -> Response.problem(504, "read_timeout", "not_applied", true);
+            default -> Response.found("k", "v", 57);
         });
         assertThat(client(server.url()).get("k")).isPresent();
     }

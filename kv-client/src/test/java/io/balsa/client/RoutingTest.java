@@ -3,8 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.routing.Endpoints;
 import java.io.IOException;
@@ -48,13 +48,13 @@ final class RoutingTest {
         return client;
     }
 
-    private static Answer status(String cluster, String role, String memberUrl) {
-        return balsa(Answer.json(200, """
+    private static Response status(String cluster, String role, String memberUrl) {
+        return balsa(Response.json(200, """
                 {"id":"n1","clusterId":"%s","role":"%s","leader":"n1","memberUrls":["%s"],
                  "term":2,"commitIndex":1,"lastApplied":1,"revision":1}""".formatted(cluster, role, memberUrl)));
     }
 
-    private static Answer balsa(Answer answer) {
+    private static Response balsa(Response answer) {
         return answer.with("Raft-Node", "n1").with("Raft-Term", "2");
     }
 
@@ -62,14 +62,14 @@ final class RoutingTest {
     private FakeServer leader(String cluster) throws IOException {
         return server(request -> request.method().equals("GET")
                 ? status(cluster, "leader", "http://" + request.header("Host"))
-                : Answer.written(2));
+                : Response.written(2));
     }
 
     /** Its writes have revision 1. */
     private FakeServer follower(FakeServer leader) throws IOException {
         return server(request -> request.method().equals("GET")
                 ? status("ours", "follower", leader.url())
-                : balsa(Answer.written(1)).with("Raft-Leader-Url", leader.url()));
+                : balsa(Response.written(1)).with("Raft-Leader-Url", leader.url()));
     }
 
     @Test
@@ -79,7 +79,7 @@ final class RoutingTest {
         while (client.put("k", "v").modRevision() != 2) {
             Thread.sleep(20);
         }
-        assertThat(follower.seen().get(0).header("Raft-Forward")).isEqualTo("true");
+        assertThat(follower.requests().get(0).header("Raft-Forward")).isEqualTo("true");
     }
 
     @Test
@@ -87,11 +87,11 @@ final class RoutingTest {
         FakeServer foreign = leader("theirs");
         BalsaClient client =
                 client(BalsaClient.builder().token("secret"), follower(foreign).url());
-        while (foreign.seen().size() < 2) {
+        while (foreign.requests().size() < 2) {
             assertThat(client.put("k", "v").modRevision()).isEqualTo(1);
             Thread.sleep(50);
         }
-        assertThat(foreign.seen())
+        assertThat(foreign.requests())
                 .extracting(seen -> seen.target() + seen.header("Authorization"))
                 .containsOnly("/version");
     }
@@ -102,10 +102,10 @@ final class RoutingTest {
         FakeServer follower = follower(leader);
         BalsaClient client = client(BalsaClient.builder().discovery(false), follower.url());
         client.put("k", "v");
-        follower.script(request -> Answer.redirect(leader.url()));
+        follower.script(request -> Response.redirect(leader.url()));
         assertThatThrownBy(() -> client.put("k", "v", CallOption.deadline(Duration.ofMillis(300))))
                 .isInstanceOf(BalsaException.class);
-        assertThat(leader.seen()).isEmpty();
+        assertThat(leader.requests()).isEmpty();
     }
 
     /** Older servers ignore the request to forward, so the load balancer has to pick again. */
@@ -114,7 +114,7 @@ final class RoutingTest {
         AtomicInteger connections = new AtomicInteger();
         String unreachable = FakeServer.refusedUrl();
         FakeServer balancer =
-                server(request -> connections.get() < 4 ? Answer.redirect(unreachable) : Answer.written(2));
+                server(request -> connections.get() < 4 ? Response.redirect(unreachable) : Response.written(2));
         ClientObserver counter = new ClientObserver() {
             @Override
             public void connected(String server) {
@@ -132,19 +132,19 @@ final class RoutingTest {
         FakeServer direct = leader("ours");
         FakeServer alias = follower(direct);
         alias.script(request ->
-                request.method().equals("GET") ? status("ours", "follower", direct.url()) : balsa(Answer.written(1)));
+                request.method().equals("GET") ? status("ours", "follower", direct.url()) : balsa(Response.written(1)));
         BalsaClient client = client(BalsaClient.builder(), alias.url());
         client.put("k", "v");
         alias.script(request -> {
             if (request.method().equals("GET")) {
                 return status("ours", "follower", direct.url());
             }
-            while (direct.seen().size() < 4) {
+            while (direct.requests().size() < 4) {
                 Thread.sleep(20);
             }
-            return balsa(Answer.written(1));
+            return balsa(Response.written(1));
         });
-        while (direct.seen().isEmpty()) {
+        while (direct.requests().isEmpty()) {
             Thread.sleep(20);
         }
         CompletableFuture<PutResult> slow = client.putAsync("k", "v");
@@ -179,14 +179,14 @@ final class RoutingTest {
             if (request.target().startsWith("/v1/batch")) {
                 batched.countDown();
                 int count = request.body().split("keepalive", -1).length - 1;
-                return Answer.json(
+                return Response.json(
                         200, "{\"results\":[" + String.join(",", Collections.nCopies(count, renewed)) + "]}");
             }
             if (request.target().contains("keepalive")) {
                 Thread.sleep(500);
-                return Answer.json(200, renewed);
+                return Response.json(200, renewed);
             }
-            return Answer.json(201, "{\"lease\":" + ids.incrementAndGet() + ",\"ttlMillis\":8000}");
+            return Response.json(201, "{\"lease\":" + ids.incrementAndGet() + ",\"ttlMillis\":8000}");
         });
         BalsaClient client = client(BalsaClient.builder(), server.url());
         LongStream.range(0, 30)
@@ -194,8 +194,8 @@ final class RoutingTest {
                 .toList()
                 .forEach(CompletableFuture::join);
         batched.await();
-        assertThat(server.seen())
-                .extracting(Seen::body)
+        assertThat(server.requests())
+                .extracting(Request::body)
                 .anyMatch(body -> body.contains("},{\"op\":\"keepalive\",\"lease\":"));
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +24,15 @@ final class SharedConnectionTest {
         CountDownLatch otherIsAsked = new CountDownLatch(1);
         try (FakeServer server = new FakeServer(request -> {
                     if (request.method().equals("GET")) {
-                        return Answer.found("k", "v", 57);
+                        return Response.found("k", "v", 57);
                     }
                     writeHasCome.countDown();
                     writeMayEnd.await();
-                    return Answer.written(58);
+                    return Response.written(58);
                 });
                 FakeServer other = new FakeServer(request -> {
                     otherIsAsked.countDown();
-                    return Answer.json(200, "{}");
+                    return Response.json(200, "{}");
                 });
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(server.url())

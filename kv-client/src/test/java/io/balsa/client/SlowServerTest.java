@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 final class SlowServerTest {
     private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(60));
 
-    private static FakeServer.Script serving(String role, long term, Answer otherwise) {
-        Answer status = Answer.json(200, """
+    private static FakeServer.Script serving(String role, long term, Response otherwise) {
+        Response status = Response.json(200, """
                 {"id":"n1","role":"%s","term":%d,"leader":"n2","leaderContactMillis":20,
                  "commitIndex":1,"lastApplied":1,"revision":1}""".formatted(role, term));
         return request -> request.target().equals("/v1/status") ? status : otherwise;
@@ -28,7 +28,7 @@ final class SlowServerTest {
     void writeGoesThroughAFollowerIfThePathToTheLeaderIsSilent() throws Exception {
         try (ServerSocket silent = FakeServer.blackHole();
                 FakeServer follower = new FakeServer(
-                        serving("follower", 2, Answer.written(58).with("Raft-Leader-Url", FakeServer.url(silent))));
+                        serving("follower", 2, Response.written(58).with("Raft-Leader-Url", FakeServer.url(silent))));
                 BalsaClient client = BalsaClient.connect(FakeServer.url(silent), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
@@ -38,18 +38,18 @@ final class SlowServerTest {
     @Test
     void claimFromAnOlderTermDoesNotKeepAWriteAtTheDeposedLeader() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
-        FakeServer.Script leading = serving("leader", 1, Answer.written(57));
+        FakeServer.Script leading = serving("leader", 1, Response.written(57));
         try (FakeServer deposed = new FakeServer(leading);
-                FakeServer follower = new FakeServer(serving("follower", 1, Answer.redirect(deposed.url())));
+                FakeServer follower = new FakeServer(serving("follower", 1, Response.redirect(deposed.url())));
                 BalsaClient client = BalsaClient.connect(deposed.url(), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
             deposed.script(request -> {
                 if (request.method().equals("PUT")) {
                     never.await();
                 }
-                return leading.answer(request);
+                return leading.respond(request);
             });
-            follower.script(serving("follower", 2, Answer.written(58)));
+            follower.script(serving("follower", 2, Response.written(58)));
             CompletableFuture<PutResult> write =
                     client.putAsync("k", "v", CallOption.deadline(Duration.ofHours(1)), CallOption.exactlyOnce());
             assertThat(write.get().modRevision()).isEqualTo(58);
@@ -59,8 +59,8 @@ final class SlowServerTest {
     @Test
     void readsLeaveAServerThatSaysItIsSlow() throws Exception {
         AtomicBoolean isFirst = new AtomicBoolean(true);
-        Answer absent =
-                Answer.problem(404, "key_not_found", "not_applied", false).with("Raft-Node", "n1");
+        Response absent =
+                Response.problem(404, "key_not_found", "not_applied", false).with("Raft-Node", "n1");
         FakeServer.Script script = request -> request.target().startsWith("/v1/kv") && isFirst.getAndSet(false)
                 ? absent.with("Raft-Slow", "true")
                 : absent;

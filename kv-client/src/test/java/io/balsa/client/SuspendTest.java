@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 final class SuspendTest {
     private final AtomicLong jumpMillis = new AtomicLong();
     private final FakeServer server =
-            new FakeServer(request -> Answer.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
+            new FakeServer(request -> Response.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
     private final BalsaClient client = BalsaClient.connect(server.url());
     private final TimerThread timer = new TimerThread();
     private final Supervisor supervisor;
@@ -60,7 +60,7 @@ final class SuspendTest {
     void overdueLeaseRenewalIsSentAfterASystemSleepShorterThanTheTtl() {
         jump(30);
         Await.until(() -> lease.remaining().toMinutes() > 35);
-        assertThat(server.seen()).isNotEmpty();
+        assertThat(server.requests()).isNotEmpty();
     }
 
     @Test

@@ -25,7 +25,7 @@ final class TestCertificates {
     TestCertificates(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         this.store = directory.resolve("store.p12");
-        make("ca", "-ext", "bc:c=ca:true");
+        generate("ca", "-ext", "bc:c=ca:true");
     }
 
     /**
@@ -37,11 +37,11 @@ final class TestCertificates {
     void issue(String name, String hosts, String... more) throws IOException, InterruptedException {
         List<String> options = new ArrayList<>(List.of("-signer", "ca", "-ext", "san=" + hosts));
         options.addAll(List.of(more));
-        make(name, options.toArray(String[]::new));
+        generate(name, options.toArray(String[]::new));
     }
 
     /** Generates a key pair and a certificate, which is self-signed unless {@code more} names a signer. */
-    void make(String name, String... more) throws IOException, InterruptedException {
+    void generate(String name, String... more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",

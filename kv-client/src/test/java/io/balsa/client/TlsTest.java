@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class TlsTest {
         certificates.issue("expired", "ip:127.0.0.1", "-startdate", "-10d", "-validity", "5");
         certificates.issue("elsewhere", "dns:elsewhere.example");
         certificates.issue("client", "dns:client");
-        certificates.make("stranger", "-ext", "san=ip:127.0.0.1");
+        certificates.generate("stranger", "-ext", "san=ip:127.0.0.1");
         authority = certificates.pem("ca");
     }
 
@@ -64,8 +64,8 @@ final class TlsTest {
         return BalsaClient.builder().endpoints(urls).deadline(LONG).connectTimeout(Duration.ofSeconds(20));
     }
 
-    private static Answer found(FakeServer.Seen request) {
-        return Answer.found("k", "v", 57);
+    private static Response found(FakeServer.Request request) {
+        return Response.found("k", "v", 57);
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ final class TlsTest {
             assertThat(server.url()).startsWith("https://");
             assertThat(calls.get("k").orElseThrow().valueText()).isEqualTo("v");
             assertThat(calls.get("k")).isPresent();
-            Heard heard = new Heard();
+            RecordingListener heard = new RecordingListener();
             watches.watch(Watched.prefix("a"), heard);
             heard.expect("58 +a", "progress 58");
         }
@@ -103,7 +103,7 @@ final class TlsTest {
                     .extracting(failure -> ((BalsaException) failure).code())
                     .isEqualTo("tls_failed");
             assertThatThrownBy(() -> client.get("k")).hasMessageContaining(reason);
-            assertThat(server.seen()).isEmpty();
+            assertThat(server.requests()).isEmpty();
         }
     }
 
@@ -122,9 +122,9 @@ final class TlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
     void clientCertificateIsSentWhenTheServerRequiresIt(String protocol) throws Exception {
-        String body = found(new FakeServer.Seen("GET", "", Map.of(), "")).body();
+        String body = found(new FakeServer.Request("GET", "", Map.of(), "")).body();
         String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
-        try (OneAnswer server = new OneAnswer(answer, tls("server", true, protocol))) {
+        try (FixedResponseServer server = new FixedResponseServer(answer, tls("server", true, protocol))) {
             String url = "https://127.0.0.1:" + server.port();
             try (BalsaClient without = client(url).build()) {
                 assertThatThrownBy(() -> without.put("k", "v"))
@@ -138,7 +138,7 @@ final class TlsTest {
                         .isInstanceOf(NotAppliedException.class)
                         .hasMessageContaining("rejected the client certificate");
             }
-            assertThat(server.answered()).isZero();
+            assertThat(server.responseCount()).isZero();
             try (BalsaClient with = client(url)
                     .certificate(certificates.pem("client"), certificates.key("client"))
                     .build()) {
@@ -203,7 +203,8 @@ final class TlsTest {
 
     @Test
     void httpsCallToAPlainHttpServerFailsWithAnErrorSayingItIsNotTls() throws Exception {
-        try (OneAnswer server = new OneAnswer("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n", null);
+        try (FixedResponseServer server =
+                        new FixedResponseServer("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n", null);
                 BalsaClient client =
                         client("https://127.0.0.1:" + server.port()).build()) {
             assertThatThrownBy(() -> client.put("k", "v"))
@@ -214,14 +215,14 @@ final class TlsTest {
 
     @Test
     void redirectsBetweenHttpAndHttpsAreFollowedWhenHttpIsConfigured() throws Exception {
-        try (FakeServer plain = new FakeServer(request -> Answer.written(57));
-                FakeServer secure = new FakeServer(request -> Answer.written(58), tls("server"))) {
-            plain.script(request -> Answer.redirect(secure.url() + request.target()));
+        try (FakeServer plain = new FakeServer(request -> Response.written(57));
+                FakeServer secure = new FakeServer(request -> Response.written(58), tls("server"))) {
+            plain.script(request -> Response.redirect(secure.url() + request.target()));
             try (BalsaClient client = client(plain.url()).batching(false).build()) {
                 assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
             }
-            plain.script(request -> Answer.written(57));
-            secure.script(request -> Answer.redirect(plain.url() + request.target()));
+            plain.script(request -> Response.written(57));
+            secure.script(request -> Response.redirect(plain.url() + request.target()));
             try (BalsaClient client =
                     client(secure.url(), plain.url()).batching(false).build()) {
                 assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
@@ -231,9 +232,9 @@ final class TlsTest {
 
     @Test
     void httpsOnlyClientSendsNothingToAPlainHttpAddress() throws Exception {
-        try (FakeServer plain = new FakeServer(request -> Answer.written(57));
+        try (FakeServer plain = new FakeServer(request -> Response.written(57));
                 FakeServer secure =
-                        new FakeServer(request -> Answer.redirect(plain.url() + request.target()), tls("server"));
+                        new FakeServer(request -> Response.redirect(plain.url() + request.target()), tls("server"));
                 BalsaClient client =
                         client(secure.url()).deadline(Duration.ofSeconds(2)).build()) {
             // Its outcome is unknown if it was sent to the server of https once more when the time was over.
@@ -242,17 +243,17 @@ final class TlsTest {
                     .hasMessageContaining(plain.url() + " (")
                     .hasMessageContaining("all configured endpoints use https://");
             assertThatThrownBy(() -> client.status(plain.url())).hasMessageContaining("plain HTTP is not allowed");
-            assertThat(plain.seen()).isEmpty();
+            assertThat(plain.requests()).isEmpty();
         }
     }
 
     /** It goes to the plain addresses that the client was given, as it would without TLS beside them. */
     @Test
     void tokenIsNotSentOnARedirectToAnUnconfiguredHttpAddress() throws Exception {
-        try (FakeServer given = new FakeServer(request -> Answer.written(57));
-                FakeServer another = new FakeServer(request -> Answer.written(57));
+        try (FakeServer given = new FakeServer(request -> Response.written(57));
+                FakeServer another = new FakeServer(request -> Response.written(57));
                 FakeServer secure =
-                        new FakeServer(request -> Answer.redirect(another.url() + request.target()), tls("server"));
+                        new FakeServer(request -> Response.redirect(another.url() + request.target()), tls("server"));
                 BalsaClient client = client(secure.url(), given.url())
                         .token("balsa_secret")
                         .batching(false)
@@ -262,8 +263,8 @@ final class TlsTest {
             }
             assertThatThrownBy(() -> client.status(another.url()))
                     .hasMessageContaining("sends its token over plain HTTP only to");
-            assertThat(another.seen()).isEmpty();
-            assertThat(secure.seen())
+            assertThat(another.requests()).isEmpty();
+            assertThat(secure.requests())
                     .isNotEmpty()
                     .allMatch(request -> request.header("Authorization").equals("Bearer balsa_secret"));
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import java.nio.charset.Charset;
@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TokenTest {
     private static final String OLD = "balsa_oldoldoldoldoldoldoldoldoldoldoldoldoldoldold";
     private static final String NEW = "balsa_newnewnewnewnewnewnewnewnewnewnewnewnewnewnew";
-    private static final Answer UNKNOWN_USER = Answer.problem(401, "unauthenticated", "not_applied", false);
-    private static final Answer FORBIDDEN = Answer.problem(403, "forbidden", "not_applied", false);
+    private static final Response UNKNOWN_USER = Response.problem(401, "unauthenticated", "not_applied", false);
+    private static final Response FORBIDDEN = Response.problem(403, "forbidden", "not_applied", false);
     private static final Duration LONG = Duration.ofSeconds(40);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -67,7 +67,7 @@ final class TokenTest {
         return Files.writeString(directory.resolve("app.token"), text);
     }
 
-    private static String shown(Seen request) {
+    private static String shown(Request request) {
         return request.header("Authorization");
     }
 
@@ -75,26 +75,26 @@ final class TokenTest {
     void everyRequestCarriesTheTokenEvenAfterARedirect() throws Exception {
         FakeServer leader = server(request -> {
             if (request.target().startsWith("/v1/leases")) {
-                return Answer.json(201, "{\"lease\":7,\"ttlMillis\":1000,\"deleted\":0}");
+                return Response.json(201, "{\"lease\":7,\"ttlMillis\":1000,\"deleted\":0}");
             }
             return request.target().startsWith("/v1/watch")
-                    ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
-                    : Answer.written(57);
+                    ? Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
+                    : Response.written(57);
         });
-        FakeServer follower = server(request -> Answer.redirect(leader.url() + request.target()));
+        FakeServer follower = server(request -> Response.redirect(leader.url() + request.target()));
         BalsaClient client = open(to(follower).token(OLD));
         client.put("k", "v");
-        Heard heard = new Heard();
+        RecordingListener heard = new RecordingListener();
         Watch watch = client.watch(Watched.key("k"), heard);
         heard.expect("progress 57");
         watch.close();
         client.lease(Duration.ofSeconds(1));
         Await.until(() ->
-                leader.seen().stream().anyMatch(request -> request.target().contains("keepalive")));
-        assertThat(leader.seen())
+                leader.requests().stream().anyMatch(request -> request.target().contains("keepalive")));
+        assertThat(leader.requests())
                 .hasSizeGreaterThan(3)
                 .allMatch(request -> shown(request).equals("Bearer " + OLD));
-        assertThat(follower.seen())
+        assertThat(follower.requests())
                 .isNotEmpty()
                 .allMatch(request -> shown(request).equals("Bearer " + OLD));
     }
@@ -104,9 +104,9 @@ final class TokenTest {
     void tokenFileIsReadInAnyEncodingAndLineEnding(String charset, String mark) throws Exception {
         Path file = directory.resolve("app.token");
         Files.write(file, (mark + OLD + "\r\n\n").getBytes(Charset.forName(charset)));
-        FakeServer server = server(request -> Answer.found("k", "v", 57));
+        FakeServer server = server(request -> Response.found("k", "v", 57));
         open(to(server).tokenFile(file)).get("k");
-        assertThat(shown(server.seen().get(0))).isEqualTo("Bearer " + OLD);
+        assertThat(shown(server.requests().get(0))).isEqualTo("Bearer " + OLD);
     }
 
     @Test
@@ -142,14 +142,15 @@ final class TokenTest {
                 .hasMessageContaining(
                         "get k: failed: not authenticated (the client sent a token): 401 unauthenticated: why")
                 .hasMessageNotContaining(OLD);
-        assertThat(one.seen().size() + other.seen().size()).isEqualTo(1);
+        assertThat(one.requests().size() + other.requests().size()).isEqualTo(1);
 
         one.script(request -> FORBIDDEN);
         other.script(request -> FORBIDDEN);
         var forbidden = catchThrowableOfType(ForbiddenException.class, () -> client.put("k", "v"));
         assertThat(forbidden.code()).isEqualTo("forbidden");
         assertThat(forbidden).hasMessageContaining("put k: not applied: 403 forbidden");
-        assertThat(one.seen().size() + other.seen().size()).isLessThanOrEqualTo(4); // Two of them asked who leads.
+        assertThat(one.requests().size() + other.requests().size())
+                .isLessThanOrEqualTo(4); // Two of them asked who leads.
         assertThatThrownBy(() -> open(to(one)).get("k")).isInstanceOf(ForbiddenException.class);
         one.script(request -> UNKNOWN_USER);
         assertThatThrownBy(() -> open(to(one)).get("k")).hasMessageContaining("the client sent no token");
@@ -157,10 +158,10 @@ final class TokenTest {
 
     @Test
     void writeOutcomeIsUnknownIfAForbiddenErrorFollowsALostResponse() throws Exception {
-        FakeServer server = server(request -> Answer.drop());
+        FakeServer server = server(request -> Response.drop());
         server.script(request -> {
             server.script(next -> FORBIDDEN);
-            return Answer.drop();
+            return Response.drop();
         });
         var unknown = catchThrowableOfType(
                 UnknownOutcomeException.class, () -> open(to(server)).put("k", "v", CallOption.exactlyOnce()));
@@ -170,19 +171,19 @@ final class TokenTest {
     @Test
     void newTokenInTheFileIsUsedWithoutARestart() throws Exception {
         Path file = file(OLD);
-        FakeServer server = server(request -> Answer.found("k", "v", 57));
+        FakeServer server = server(request -> Response.found("k", "v", 57));
         BalsaClient client = open(to(server).tokenFile(file));
         client.get("k");
         file(NEW);
         Await.until(() -> {
             client.get("k");
-            return shown(server.seen().get(server.seen().size() - 1)).endsWith(NEW);
+            return shown(server.requests().get(server.requests().size() - 1)).endsWith(NEW);
         });
         file(""); // As an editor leaves it for a moment.
         TimeUnit.MILLISECONDS.sleep(1_100); // The file is looked at once a second.
         client.get("k");
         client.get("k");
-        assertThat(shown(server.seen().get(server.seen().size() - 1))).endsWith(NEW);
+        assertThat(shown(server.requests().get(server.requests().size() - 1))).endsWith(NEW);
         server.script(request -> UNKNOWN_USER);
         assertThatThrownBy(() -> client.get("k"))
                 .hasMessageContaining(
@@ -192,25 +193,25 @@ final class TokenTest {
     @Test
     void unauthenticatedCallIsRetriedOnceIfTheAuthTokenFileChanged() throws Exception {
         Path file = file(OLD);
-        FakeServer server = server(request -> shown(request).endsWith(NEW) ? Answer.written(57) : UNKNOWN_USER);
+        FakeServer server = server(request -> shown(request).endsWith(NEW) ? Response.written(57) : UNKNOWN_USER);
         BalsaClient client = open(to(server).tokenFile(file));
         assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnauthenticatedException.class);
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
         file(NEW);
         assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
         file(OLD);
         server.script(request -> UNKNOWN_USER);
-        int before = server.seen().size();
+        int before = server.requests().size();
         assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnauthenticatedException.class);
-        assertThat(server.seen().size() - before).isBetween(1, 2);
+        assertThat(server.requests().size() - before).isBetween(1, 2);
     }
 
     @Test
     void watchDeniedWith401Or403StopsAndReportsTheReasonToItsListener() throws Exception {
-        for (Answer refusal : List.of(UNKNOWN_USER, FORBIDDEN)) {
+        for (Response refusal : List.of(UNKNOWN_USER, FORBIDDEN)) {
             FakeServer server = server(request -> refusal);
             BalsaClient client = open(to(server).token(OLD));
-            Heard heard = new Heard();
+            RecordingListener heard = new RecordingListener();
             client.watch(Watched.prefix("app/"), heard);
             assertThat(heard.next())
                     .startsWith("refused watch of prefix app/: failed: ")
@@ -220,8 +221,8 @@ final class TokenTest {
             assertThatThrownBy(() -> client.cached("app/"))
                     .isInstanceOf(
                             refusal.equals(FORBIDDEN) ? ForbiddenException.class : UnauthenticatedException.class);
-            Await.aWhile();
-            assertThat(server.seen()).hasSize(2);
+            Await.gracePeriod();
+            assertThat(server.requests()).hasSize(2);
             assertThat(heard.all()).isEmpty();
         }
     }
@@ -231,12 +232,12 @@ final class TokenTest {
         Path file = file(OLD);
         FakeServer server = server(request -> {
             if (shown(request).endsWith(NEW)) {
-                return Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n");
+                return Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n");
             }
             file(NEW);
             return UNKNOWN_USER;
         });
-        Heard heard = new Heard();
+        RecordingListener heard = new RecordingListener();
         open(to(server).tokenFile(file)).watch(Watched.prefix("app/"), heard);
         heard.expect("progress 57");
     }
@@ -245,13 +246,13 @@ final class TokenTest {
     @Test
     void lockHolderWatchStopsWhenReadingTheHolderIsForbidden() throws Exception {
         FakeServer server = server(request -> request.target().startsWith("/v1/watch")
-                ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
+                ? Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
                 : FORBIDDEN);
         List<Optional<Holder>> told = new ArrayList<>();
         open(to(server)).lock("l").onChange(told::add);
-        Await.until(() -> server.seen().size() >= 2);
-        Await.aWhile();
-        assertThat(server.seen()).hasSize(2);
+        Await.until(() -> server.requests().size() >= 2);
+        Await.gracePeriod();
+        assertThat(server.requests()).hasSize(2);
         assertThat(told).isEmpty();
     }
 
@@ -259,22 +260,22 @@ final class TokenTest {
     void leaseIsLostImmediatelyWhenRenewalIsForbidden() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive")
                 ? FORBIDDEN
-                : Answer.json(201, "{\"lease\":7,\"ttlMillis\":4000,\"deleted\":0}"));
+                : Response.json(201, "{\"lease\":7,\"ttlMillis\":4000,\"deleted\":0}"));
         Lease lease = open(to(server)).lease(Duration.ofSeconds(4));
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).contains("403 forbidden");
-        assertThat(server.seen().stream().filter(request -> request.target().contains("keepalive")))
+        assertThat(server.requests().stream().filter(request -> request.target().contains("keepalive")))
                 .hasSize(1);
     }
 
     @Test
     void plainHttpCallToATlsPortFailsWithAHintOnlyIfNoOtherEndpointWorks() throws Exception {
-        Answer answer = Answer.json(
+        Response answer = Response.json(
                 400,
                 "{\"status\":400,\"code\":\"bad_request\",\"outcome\":\"not_applied\",\"retryable\":false,"
                         + "\"detail\":\"this port speaks HTTPS: use https:// instead of http://\"}");
         FakeServer secure = server(request -> answer);
         FakeServer plain =
-                server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
+                server(request -> request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57));
         for (int i = 0; i < 4; i++) { // Which one is asked first is chance.
             BalsaClient client = open(to(secure, plain));
             assertThat(client.get("k")).isPresent();

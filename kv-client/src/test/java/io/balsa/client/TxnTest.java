@@ -15,8 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.FakeServer.Request;
+import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,13 +46,13 @@ final class TxnTest {
     @Test
     void transactionIsSerializedInTheDocumentedFormat() throws Exception {
         FakeServer server =
-                server(request -> Answer.json(200, "{\"succeeded\":false,\"revision\":58,\"results\":[null]}"));
+                server(request -> Response.json(200, "{\"succeeded\":false,\"revision\":58,\"results\":[null]}"));
         client(server)
                 .commit(when(modRevision("a", 57), absent("b"), present("c"), createRevision("d", 3), version("e", 4))
                         .then(put("a", "x\n\"é\""), delete("b"))
                         .then(increment("n", -1), put(Key.of("raw"), new byte[] {-1, 0}))
                         .otherwise(get("a")));
-        Seen request = server.seen().get(0);
+        Request request = server.requests().get(0);
         assertThat(request.method() + " " + request.target()).isEqualTo("POST /v1/txn");
         assertThat(request.header("Content-Type")).isEqualTo("application/json");
         assertThat(request.body())
@@ -66,11 +66,11 @@ final class TxnTest {
 
     @Test
     void conditionOnAValueTakesTextAndBytes() throws Exception {
-        FakeServer server = server(request -> Answer.json(200, DONE));
+        FakeServer server = server(request -> Response.json(200, DONE));
         client(server)
                 .commit(when(value("a", "é"), value(Key.of("b"), new byte[] {-1}))
                         .then(put("a", "x")));
-        assertThat(server.seen().get(0).body())
+        assertThat(server.requests().get(0).body())
                 .startsWith(
                         "{\"if\":[{\"key\":\"a\",\"value\":\"é\"},{\"key\":\"b\",\"value\":\"/w==\",\"encoding\":\"base64\"}]");
     }
@@ -78,7 +78,7 @@ final class TxnTest {
     @Test
     void txnResultExposesATypedResultForEachOperationByIndex() throws Exception {
         // The results first: a server may write the members in any order.
-        FakeServer server = server(request -> Answer.json(200, """
+        FakeServer server = server(request -> Response.json(200, """
                 {"results":[
                 {"key":"a","version":3,"createRevision":9,"modRevision":58},
                 {"deleted":1},{"deleted":0},{"value":42},null,
@@ -105,7 +105,7 @@ final class TxnTest {
 
     @Test
     void failedConditionReturnsTheResultsOfTheElseBranch() throws Exception {
-        FakeServer server = server(request -> Answer.json(200, """
+        FakeServer server = server(request -> Response.json(200, """
                 {"succeeded":false,"revision":60,"results":[{"value":7}]}"""));
         TxnResult result =
                 client(server).commit(when(absent("a")).then(put("a", "x")).otherwise(increment("lost", 1)));
@@ -118,15 +118,15 @@ final class TxnTest {
     void retrySendsTheSameIdempotencyHeadersAsTheFirstAttempt() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 0 -> Answer.found("k", "v", 41).with("Kv-Revision", "41");
-            case 1 -> Answer.drop();
-            case 2 -> Answer.problem(504, "commit_timeout", "unknown", true).with("Kv-Revision", "60");
-            default -> Answer.json(200, DONE);
+            case 0 -> Response.found("k", "v", 41).with("Kv-Revision", "41");
+            case 1 -> Response.drop();
+            case 2 -> Response.problem(504, "commit_timeout", "unknown", true).with("Kv-Revision", "60");
+            default -> Response.json(200, DONE);
         });
         BalsaClient client = client(server);
         client.get("k");
         assertThat(client.commit(ONE).put(0).created()).isTrue();
-        List<Seen> attempts = server.seen().subList(1, 4);
+        List<Request> attempts = server.requests().subList(1, 4);
         assertThat(attempts)
                 .extracting(seen -> seen.header("Idempotency-Key"))
                 .containsOnly(attempts.get(0).header("Idempotency-Key"));
@@ -134,12 +134,14 @@ final class TxnTest {
         assertThat(attempts)
                 .extracting(seen -> seen.header("Idempotency-Since"))
                 .containsOnly("41");
-        assertThat(attempts).extracting(Seen::body).containsOnly(attempts.get(0).body());
+        assertThat(attempts)
+                .extracting(Request::body)
+                .containsOnly(attempts.get(0).body());
         client.commit(ONE);
         client.commit(ONE, CallOption.idempotencyKey("mine"));
-        assertThat(server.seen().get(4).header("Idempotency-Key"))
+        assertThat(server.requests().get(4).header("Idempotency-Key"))
                 .isNotEqualTo(attempts.get(0).header("Idempotency-Key"));
-        assertThat(server.seen().get(5).header("Idempotency-Key")).isEqualTo("mine");
+        assertThat(server.requests().get(5).header("Idempotency-Key")).isEqualTo("mine");
     }
 
     @Test
@@ -147,11 +149,11 @@ final class TxnTest {
         assertOutcomeIsUnknownWithoutResponse(client -> client.commitAsync(ONE));
         assertOutcomeIsUnknownWithoutResponse(client -> client.appendAsync("q/", "x"));
         assertOutcomeIsUnknownWithoutResponse(client -> client.counter("n").addAsync(1));
-        FakeServer strict = server(request -> Answer.problem(409, "not_a_number", "not_applied", false));
+        FakeServer strict = server(request -> Response.problem(409, "not_a_number", "not_applied", false));
         var refused = catchThrowableOfType(
                 NotAppliedException.class, () -> client(strict).counter("n").add(1));
         assertThat(refused.code()).isEqualTo("not_a_number");
-        assertThat(strict.seen()).hasSize(1);
+        assertThat(strict.requests()).hasSize(1);
     }
 
     @Test
@@ -162,7 +164,7 @@ final class TxnTest {
                 "{\"succeeded\":true,\"revision\":58,\"results\":[null]}",
                 "{\"succeeded\":true,\"revision\":58,\"results\":[{\"value\":1},{\"value\":1}]}",
                 "{\"succeeded\":true,\"results\":[{\"version\":1,\"createRevision\":58,\"modRevision\":58}]}")) {
-            FakeServer server = server(request -> Answer.json(200, odd));
+            FakeServer server = server(request -> Response.json(200, odd));
             assertThatThrownBy(() -> client(server).commit(ONE))
                     .as(odd)
                     .isInstanceOf(UnknownOutcomeException.class)
@@ -174,31 +176,31 @@ final class TxnTest {
     void appendUnderAPrefixReturnsTheServerGeneratedSequentialKey() throws Exception {
         String key = "queue/00000000000000000058";
         FakeServer server = server(request ->
-                Answer.json(201, "{\"key\":\"" + key + "\",\"version\":1,\"createRevision\":58,\"modRevision\":58}"));
+                Response.json(201, "{\"key\":\"" + key + "\",\"version\":1,\"createRevision\":58,\"modRevision\":58}"));
         BalsaClient client = client(server);
         assertThat(client.append("queue/", "job")).isEqualTo(new AppendResult(Key.of(key), 58));
         assertThat(client.appendAsync(Key.of("queue-"), new byte[] {'j'}).join().revision())
                 .isEqualTo(58);
-        assertThat(server.seen())
+        assertThat(server.requests())
                 .extracting(seen -> seen.method() + " " + seen.target() + " " + seen.body())
                 .containsExactly("POST /v1/kv?key=queue%2F job", "POST /v1/kv/queue- j");
-        assertThat(server.seen())
+        assertThat(server.requests())
                 .allMatch(seen -> seen.header("Idempotency-Key").length() == 32);
     }
 
     @Test
     void counterReturnsItsValueTreatsAMissingKeyAsZeroAndRejectsNonNumbers() throws Exception {
         FakeServer server = server(request -> request.method().equals("POST")
-                ? Answer.json(200, "{\"succeeded\":true,\"revision\":58,\"results\":[{\"value\":42}]}")
-                : Answer.found("n", "42", 58));
+                ? Response.json(200, "{\"succeeded\":true,\"revision\":58,\"results\":[{\"value\":42}]}")
+                : Response.found("n", "42", 58));
         Counter counter = client(server).counter("n");
         assertThat(counter.add(2)).isEqualTo(42);
         assertThat(counter.addAsync(2).join()).isEqualTo(42);
         assertThat(counter.get()).isEqualTo(42);
         assertThat(counter.getAsync().join()).isEqualTo(42);
-        server.script(request -> Answer.problem(404, "key_not_found", "not_applied", false));
+        server.script(request -> Response.problem(404, "key_not_found", "not_applied", false));
         assertThat(counter.get()).isZero();
-        server.script(request -> Answer.found("n", "+42", 58));
+        server.script(request -> Response.found("n", "+42", 58));
         assertThat(catchThrowableOfType(NotAppliedException.class, counter::get).code())
                 .isEqualTo("not_a_number");
         assertThat(catchThrowableOfType(
@@ -237,7 +239,7 @@ final class TxnTest {
             throws Exception {
         ManualClock clock = new ManualClock();
         try (BalsaClient client =
-                clock.client(server(request -> Answer.drop()).url()).build()) {
+                clock.client(server(request -> Response.drop()).url()).build()) {
             CompletableFuture<?> result = call.apply(client);
             clock.awaitBackoff();
             clock.advance(Duration.ofMinutes(1));

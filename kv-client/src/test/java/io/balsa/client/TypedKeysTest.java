@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class TypedKeysTest {
     @Test
     void valuesGoThroughTheCodecBothWays() throws Exception {
         FakeServer server =
-                server(request -> request.method().equals("GET") ? Answer.found("k", "7", 57) : Answer.written(58));
+                server(request -> request.method().equals("GET") ? Response.found("k", "7", 57) : Response.written(58));
         TypedKeys<Integer> numbers = numbers(server.url());
         numbers.put("k", 7);
         numbers.createAsync("k", 8).get();
@@ -54,7 +54,7 @@ final class TypedKeysTest {
         assertThat(found.value()).isEqualTo(7);
         assertThat(numbers.getAsync("k").get()).contains(found);
         assertThat(numbers.compareAndSet(found, 9).modRevision()).isEqualTo(58);
-        assertThat(server.seen().stream()
+        assertThat(server.requests().stream()
                         .filter(seen -> seen.method().equals("PUT"))
                         .map(seen -> seen.body() + " " + seen.header("If-Match") + seen.header("If-None-Match")))
                 .containsExactly("7 ", "8 *", "9 \"57\"");
@@ -63,8 +63,8 @@ final class TypedKeysTest {
     @Test
     void conditionalGetOfAnUnchangedKeyReusesTheDecodedValue() throws Exception {
         FakeServer server = server(request -> request.header("If-None-Match").equals("\"57\"")
-                ? new Answer(304, Map.of(), "")
-                : Answer.found("k", "7", 57));
+                ? new Response(304, Map.of(), "")
+                : Response.found("k", "7", 57));
         TypedKeys<Integer> numbers = numbers(server.url());
         TypedValue<Integer> found = numbers.get("k").orElseThrow();
         assertThat(numbers.refresh(found).orElseThrow()).isSameAs(found);
@@ -76,8 +76,8 @@ final class TypedKeysTest {
         String items = "[{\"key\":\"a\",\"value\":\"x\",\"version\":1,\"createRevision\":5,\"modRevision\":5},"
                 + "{\"key\":\"b\",\"value\":\"2\",\"version\":1,\"createRevision\":6,\"modRevision\":6}]";
         FakeServer server = server(request -> request.method().equals("GET")
-                ? Answer.json(200, "{\"items\":" + items + ",\"more\":false}")
-                : Answer.written(57));
+                ? Response.json(200, "{\"items\":" + items + ",\"more\":false}")
+                : Response.written(57));
         TypedKeys<Integer> numbers = numbers(server.url());
         List<TypedValue<Integer>> all = numbers.list(ListQuery.all()).toList();
         assertThat(all.get(1).value()).isEqualTo(2);
@@ -88,18 +88,18 @@ final class TypedKeysTest {
                 })
                 .hasMessageContaining("the value of a at revision 5");
         numbers.compareAndSet(all.get(0), 1); // So it can be repaired.
-        assertThat(server.seen().get(1).header("If-Match")).isEqualTo("\"5\"");
+        assertThat(server.requests().get(1).header("If-Match")).isEqualTo("\"5\"");
     }
 
     @Test
     void aValueThatCannotBeEncodedIsNotSent() throws Exception {
-        FakeServer server = server(request -> Answer.written(57));
+        FakeServer server = server(request -> Response.written(57));
         BalsaClient client = BalsaClient.connect(server.url());
         opened.add(0, client);
         assertThatThrownBy(() -> client.typed(Codec.text()).put("k", "ab\ud83d"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cannot be encoded");
-        assertThat(server.seen()).isEmpty();
+        assertThat(server.requests()).isEmpty();
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a listener is told, event by event, over several connections. */
 final class WatchCursorTest {
-    private final Heard heard = new Heard();
+    private final RecordingListener heard = new RecordingListener();
 
     @Test
     void duplicateRevisionsAreDeliveredOnce() throws Exception {

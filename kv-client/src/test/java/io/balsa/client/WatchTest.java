@@ -3,7 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.FakeServer.Response;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class WatchTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final Heard heard = new Heard();
+    private final RecordingListener heard = new RecordingListener();
     private final AtomicInteger count = new AtomicInteger();
 
     @AfterEach
@@ -43,7 +43,7 @@ final class WatchTest {
         });
         client(server.url()).watch(Watched.prefix("app/"), heard);
         heard.expect("progress 57", "58 +a", "59 +b +c +d", "progress 60");
-        assertThat(server.seen()).containsExactly("/v1/watch?prefix=app%2F", "/v1/watch?prefix=app%2F&from=59");
+        assertThat(server.requests()).containsExactly("/v1/watch?prefix=app%2F", "/v1/watch?prefix=app%2F&from=59");
     }
 
     @Test
@@ -90,19 +90,19 @@ final class WatchTest {
                 server((target, out) -> out.raw("{\"type\":\"no-leader\"}\n").hang());
         FakeStream page = server((target, out) -> out.raw("<html>\n").hang());
         for (String bad : List.of(
-                refusing(Answer.problem(429, "busy", "not_applied", true)),
-                refusing(Answer.problem(503, "stopping", "not_applied", true)),
-                refusing(Answer.html(502)),
+                refusing(Response.problem(429, "busy", "not_applied", true)),
+                refusing(Response.problem(503, "stopping", "not_applied", true)),
+                refusing(Response.html(502)),
                 leaderless.url(),
                 page.url(),
                 FakeServer.refusedUrl())) {
             for (int i = 0; i < 4; i++) { // Which one is asked first is chance.
-                Heard listener = new Heard();
+                RecordingListener listener = new RecordingListener();
                 client(bad, good.url()).watch(Watched.prefix(""), listener);
                 listener.expect("progress 57", "58 +a");
             }
         }
-        client(refusing(Answer.redirect(good.url() + "/v1/watch"))).watch(Watched.prefix(""), heard);
+        client(refusing(Response.redirect(good.url() + "/v1/watch"))).watch(Watched.prefix(""), heard);
         heard.expect("progress 57", "58 +a");
     }
 
@@ -120,20 +120,20 @@ final class WatchTest {
                     .watchIdleTimeout(Duration.ofMillis(300))
                     .build());
             client.watch(Watched.prefix("a").from(12), heard);
-            Await.until(() -> silent.seen().size() >= 3);
+            Await.until(() -> silent.requests().size() >= 3);
         }
         assertThat(heard.all()).startsWith("progress 57").doesNotHaveDuplicates();
-        assertThat(silent.seen()).startsWith("/v1/watch?prefix=a&from=12", "/v1/watch?prefix=a&from=58");
+        assertThat(silent.requests()).startsWith("/v1/watch?prefix=a&from=12", "/v1/watch?prefix=a&from=58");
     }
 
     @Test
     void listenerGetsOneDisconnectEventPerOutageAndTheWatchResumesAfterwards() throws Exception {
-        FakeServer server = opened(new FakeServer(request -> Answer.problem(503, "no_leader", "not_applied", true)));
+        FakeServer server = opened(new FakeServer(request -> Response.problem(503, "no_leader", "not_applied", true)));
         client(server.url()).watch(Watched.prefix("a"), heard);
         heard.expect("disconnected");
-        Await.until(() -> server.seen().size() >= 4);
+        Await.until(() -> server.requests().size() >= 4);
         assertThat(heard.all()).isEmpty();
-        server.script(request -> Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n"));
+        server.script(request -> Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n"));
         heard.expect("reset 0", "progress 57");
     }
 
@@ -178,7 +178,7 @@ final class WatchTest {
         long before;
         do {
             before = sent.get();
-            Await.aWhile();
+            Await.gracePeriod();
         } while (sent.get() > before);
         assertThat(sent.get()).isLessThan(revisions);
         mayGoOn.countDown();
@@ -189,8 +189,8 @@ final class WatchTest {
     @Test
     void blockedListenersDoNotDelayOtherCalls() throws Exception {
         FakeServer kv = opened(new FakeServer(request -> request.target().startsWith("/v1/watch")
-                ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n" + FakeStream.putLine(58, "a", ""))
-                : Answer.found("k", "v", 57)));
+                ? Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n" + FakeStream.putLine(58, "a", ""))
+                : Response.found("k", "v", 57)));
         BalsaClient client =
                 opened(BalsaClient.builder().endpoints(kv.url()).batching(false).build());
         CountDownLatch blocked = new CountDownLatch(12);
@@ -223,7 +223,7 @@ final class WatchTest {
             }
         });
         heard.expect("58 +a", "58 +a", "58 +a", "59 +b");
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
@@ -244,9 +244,9 @@ final class WatchTest {
         isThere.countDown();
         heard.expect("58 +a");
         closed.countDown();
-        Await.aWhile();
+        Await.gracePeriod();
         assertThat(heard.all()).isEmpty();
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
@@ -259,8 +259,8 @@ final class WatchTest {
         assertThatThrownBy(() -> client.watch(Watched.prefix(""), heard))
                 .isInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("closed");
-        Await.aWhile();
-        assertThat(server.seen()).hasSize(1);
+        Await.gracePeriod();
+        assertThat(server.requests()).hasSize(1);
         assertThat(heard.all()).isEmpty();
     }
 
@@ -272,10 +272,10 @@ final class WatchTest {
                 .endpoints(server.url())
                 .deadline(Duration.ofHours(1))
                 .build());
-        Heard cancelled = new Heard();
+        RecordingListener cancelled = new RecordingListener();
         client.watchAsync(Watched.key("a"), cancelled).cancel(false);
         CompletableFuture<Watch> watch = client.watchAsync(Watched.key("b"), heard);
-        Await.until(() -> server.seen().contains("/v1/watch?key=b"));
+        Await.until(() -> server.requests().contains("/v1/watch?key=b"));
         assertThat(watch).isNotDone();
         mayStart.countDown();
         heard.expect("progress 57", "58 +a");
@@ -290,8 +290,8 @@ final class WatchTest {
                 .endpoints(startingAfter(mayStart).url())
                 .deadline(Duration.ofMillis(50))
                 .build());
-        Heard async = new Heard();
-        Heard resumed = new Heard();
+        RecordingListener async = new RecordingListener();
+        RecordingListener resumed = new RecordingListener();
         client.watch(Watched.key("a"), heard);
         client.watchAsync(Watched.key("a"), async).get();
         client.watch(Watched.key("a").from(58), resumed);
@@ -308,14 +308,16 @@ final class WatchTest {
         FakeServer server = opened(new FakeServer(request -> {
             boolean isWatch = request.target().startsWith("/v1/watch");
             (isWatch ? mayStart : attached).await();
-            return isWatch ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n") : Answer.found("k", "v", 57);
+            return isWatch
+                    ? Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
+                    : Response.found("k", "v", 57);
         }));
         BalsaClient client = opened(BalsaClient.builder()
                 .endpoints(server.url())
                 .deadline(Duration.ofHours(1))
                 .callbackExecutor(Runnable::run)
                 .build());
-        Heard onTimer = new Heard();
+        RecordingListener onTimer = new RecordingListener();
         CompletableFuture<Watch> first = client.getAsync("k").thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
         client.calls.watches().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
@@ -333,7 +335,7 @@ final class WatchTest {
         });
     }
 
-    private String refusing(Answer answer) throws Exception {
+    private String refusing(Response answer) throws Exception {
         return opened(new FakeServer(request -> answer)).url();
     }
 

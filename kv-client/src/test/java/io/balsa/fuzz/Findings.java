@@ -26,7 +26,7 @@ final class Findings {
         }
     }
 
-    static Path keep(Class<?> test, byte[] input) throws IOException {
+    static Path save(Class<?> test, byte[] input) throws IOException {
         Path directory = Files.createDirectories(NEW.resolve(test.getSimpleName()));
         return Files.write(directory.resolve("found-" + Integer.toHexString(Arrays.hashCode(input))), input);
     }

@@ -62,7 +62,7 @@ public interface FuzzTest {
         try {
             trial.run(input);
         } catch (Exception | AssertionError found) {
-            Path kept = Findings.keep(getClass(), input);
+            Path kept = Findings.save(getClass(), input);
             String shown = HexFormat.of().formatHex(input, 0, Math.min(input.length, 200));
             throw new AssertionError(
                     "found an input of " + input.length + " bytes, 0x" + shown + "; it is kept as " + kept, found);

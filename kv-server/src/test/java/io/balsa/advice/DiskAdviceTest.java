@@ -1,12 +1,12 @@
 package io.balsa.advice;
 
 import static io.balsa.advice.Operator.STEADY;
+import static io.balsa.advice.Operator.awaitFinding;
 import static io.balsa.advice.Operator.endpoints;
-import static io.balsa.advice.Operator.sees;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.advice.Operator.Seen;
+import io.balsa.advice.Operator.ReportedFinding;
 import io.balsa.client.BalsaClient;
 import io.balsa.health.JsonObject;
 import io.balsa.testkit.LocalNode;
@@ -53,7 +53,7 @@ final class DiskAdviceTest {
                     client.delete("k" + i);
                 }
                 disk.leaveFree(50);
-                Seen large = sees("reclaimable-space", "balsa shrink", endpoints(n1));
+                ReportedFinding large = awaitFinding("reclaimable-space", "balsa shrink", endpoints(n1));
                 n3.stop();
                 operator.follow(large.command("balsa shrink").with("DIR", n3.data));
                 n3.start(STEADY, "--join");
@@ -70,7 +70,7 @@ final class DiskAdviceTest {
                             return status(n1).number("firstLogIndex", 0) > needed;
                         });
                 n3.start(STEADY, "--join", "--min-free-mb=20");
-                sees("no-room-for-snapshot", "", endpoints(n1));
+                awaitFinding("no-room-for-snapshot", "", endpoints(n1));
                 assertThat(status(n1).isTrue("writable")).isTrue();
                 for (int i = 1; i < 50; i++) {
                     client.delete("k" + i);

@@ -1,13 +1,13 @@
 package io.balsa.advice;
 
 import static io.balsa.advice.Operator.STEADY;
+import static io.balsa.advice.Operator.awaitFinding;
 import static io.balsa.advice.Operator.balsa;
 import static io.balsa.advice.Operator.endpoints;
-import static io.balsa.advice.Operator.sees;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.advice.Operator.Printed;
-import io.balsa.advice.Operator.Seen;
+import io.balsa.advice.Operator.PrintedCommand;
+import io.balsa.advice.Operator.ReportedFinding;
 import io.balsa.process.KvHttp;
 import io.balsa.process.Ports;
 import io.balsa.process.ServerProcess;
@@ -57,27 +57,28 @@ final class MembershipAdviceTest {
         LocalNode n3 = operator.node(directory, "n3");
         LocalNode n4 = operator.node(directory, "n4");
 
-        Seen standalone = sees("standalone-directory", ADD, "--config=" + n1.file, "--", LocalNode.peers(n1, n2));
+        ReportedFinding standalone =
+                awaitFinding("standalone-directory", ADD, "--config=" + n1.file, "--", LocalNode.peers(n1, n2));
         n2.start(STEADY, "--join");
         operator.follow(standalone.command(ADD), endpoints(n1));
         n1.awaitVoters(2);
         standalone.awaitGone();
 
         n3.start(STEADY, "--join");
-        Seen waiting = sees("no-leader", ADD, endpoints(n3));
+        ReportedFinding waiting = awaitFinding("no-leader", ADD, endpoints(n3));
         operator.follow(waiting.command(ADD), endpoints(n3, n1));
         waiting.awaitGone();
         n1.awaitVoters(3);
 
         n4.start(STEADY, "--join", "--quota-mb=100", "--read-leases", "--etcd-port=0");
-        Seen outsider = sees("not-a-member", ADD, endpoints(n1, n4));
+        ReportedFinding outsider = awaitFinding("not-a-member", ADD, endpoints(n1, n4));
         operator.follow(outsider.command(ADD), endpoints(n4, n1));
         outsider.awaitGone();
         n1.awaitVoters(4);
 
-        sees("settings-differ", "--read-leases", endpoints(n1));
-        sees("settings-differ", "--etcd-port", endpoints(n1));
-        Seen quota = sees("settings-differ", "--quota-mb", endpoints(n1));
+        awaitFinding("settings-differ", "--read-leases", endpoints(n1));
+        awaitFinding("settings-differ", "--etcd-port", endpoints(n1));
+        ReportedFinding quota = awaitFinding("settings-differ", "--quota-mb", endpoints(n1));
         assertThat(quota.finding().what()).endsWith("n3 4096, n4 100");
         n4.stop();
         n4.start(STEADY, "--join");
@@ -86,7 +87,7 @@ final class MembershipAdviceTest {
                 findings -> findings.stream().allMatch(finding -> finding.name().matches("even-voters|one-host")));
 
         n4.stop();
-        Seen down = sees("member-down", REMOVE, endpoints(n1));
+        ReportedFinding down = awaitFinding("member-down", REMOVE, endpoints(n1));
         operator.follow(down.command(REMOVE), endpoints(n1));
         down.awaitGone();
     }
@@ -103,25 +104,26 @@ final class MembershipAdviceTest {
         LocalNode n1 = operator.cluster(directory, 1).get(0);
         LocalNode n2 = operator.node(directory, "n2");
         n2.start(STEADY);
-        Seen split = sees("two-clusters", ADD, endpoints(n1, n2));
+        ReportedFinding split = awaitFinding("two-clusters", ADD, endpoints(n1, n2));
         restartEmptyWithJoin(n2);
         operator.follow(split.command(ADD).with("ID=HOST:PORT", "n2=" + n2.raft), endpoints(n1));
         split.awaitGone();
         n2.awaitVoters(2);
 
         // The leader is removed, because only its directory is certain to record its own removal.
-        Seen even = sees("even-voters", REMOVE, endpoints(n1, n2));
+        ReportedFinding even = awaitFinding("even-voters", REMOVE, endpoints(n1, n2));
         operator.follow(even.command(REMOVE).with("ID", "n1"), endpoints(n1, n2));
         even.awaitGone();
 
-        Seen removed = sees("removed-member", ADD, "--config=" + n1.file);
+        ReportedFinding removed = awaitFinding("removed-member", ADD, "--config=" + n1.file);
         restartEmptyWithJoin(n1);
         operator.follow(removed.command(ADD), endpoints(n2));
         n1.awaitVoters(2);
         removed.awaitGone();
 
         LocalNode n3 = operator.node(directory, "n3");
-        Seen outdated = sees("setting-ignored", ADD, "--config=" + n2.file, "--", LocalNode.peers(n2, n3));
+        ReportedFinding outdated =
+                awaitFinding("setting-ignored", ADD, "--config=" + n2.file, "--", LocalNode.peers(n2, n3));
         n3.start(STEADY, "--join");
         operator.follow(outdated.command(ADD).with("ID=HOST:PORT", "n3=" + n3.raft), endpoints(n2));
         n2.awaitVoters(3);
@@ -141,29 +143,29 @@ final class MembershipAdviceTest {
         for (LocalNode node : cluster) {
             node.start("--election-ms=590000-600000");
         }
-        Seen electing = sees("no-leader", "balsa elections", endpoints(n1));
+        ReportedFinding electing = awaitFinding("no-leader", "balsa elections", endpoints(n1));
         assertThat(operator.follow(electing.command("balsa elections"), endpoints(n1)))
                 .contains("n1");
 
         cluster.forEach(LocalNode::stop);
         n1.start();
-        Seen stopped = sees("no-leader", "Restart the servers that are down", endpoints(n1));
+        ReportedFinding stopped = awaitFinding("no-leader", "Restart the servers that are down", endpoints(n1));
         n2.start();
         stopped.awaitGone();
         electing.awaitGone();
 
         n2.stop();
-        Seen lost = sees("no-leader", "balsa recover", endpoints(n1, n2));
+        ReportedFinding lost = awaitFinding("no-leader", "balsa recover", endpoints(n1, n2));
         assertThat(Operator.awaitFindings(lost.doctorArguments(), findings -> true))
                 .noneMatch(finding -> finding.mend().contains("balsa member"));
         n1.stop();
-        Printed recover = lost.command("balsa recover").with("DIR", n1.data);
+        PrintedCommand recover = lost.command("balsa recover").with("DIR", n1.data);
         assertThat(operator.follow(recover)).contains("Nothing was changed. Run again with --yes");
         operator.follow(recover, "--yes");
         n1.start();
         lost.awaitGone();
         assertThat(balsa("get greeting --output=json", endpoints(n1))).contains("hello");
-        sees("not-checked", "expected if you have yet to add a server", endpoints(n1, n2));
+        awaitFinding("not-checked", "expected if you have yet to add a server", endpoints(n1, n2));
     }
 
     @Test
@@ -184,7 +186,7 @@ final class MembershipAdviceTest {
         balsa("put after restart", endpoints(n1));
         copy.start(STEADY);
 
-        Seen duplicate = sees("duplicate-server", "balsa backup", endpoints(n1));
+        ReportedFinding duplicate = awaitFinding("duplicate-server", "balsa backup", endpoints(n1));
         copy.stop();
         Path file = directory.resolve("all.backup");
         LocalNode clone = operator.node(directory.resolve("clone"), "n1");
@@ -225,7 +227,8 @@ final class MembershipAdviceTest {
             for (int i = 0; i < 6; i++) {
                 Operator.balsa("put key value", endpoint);
             }
-            operator.follow(sees("member-slow", "transfer", endpoint).command("balsa leader transfer"), endpoint);
+            operator.follow(
+                    awaitFinding("member-slow", "transfer", endpoint).command("balsa leader transfer"), endpoint);
             assertThat(new KvHttp().status(n1.http())).containsEntry("leader", "n2");
         } finally {
             n1.kill();

@@ -1,9 +1,9 @@
 package io.balsa.advice;
 
 import static io.balsa.advice.Operator.STEADY;
+import static io.balsa.advice.Operator.awaitFinding;
 import static io.balsa.advice.Operator.balsa;
 import static io.balsa.advice.Operator.endpoints;
-import static io.balsa.advice.Operator.sees;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -76,7 +76,10 @@ final class MissingDataAdviceTest {
     private void rescueFrom(LocalNode node) throws Exception {
         Path file = directory.resolve("rescued.backup");
         operator.follow(
-                sees("data-missing", BACKUP, endpoints(node)).command(BACKUP).with("FILE", file), endpoints(node));
+                awaitFinding("data-missing", BACKUP, endpoints(node))
+                        .command(BACKUP)
+                        .with("FILE", file),
+                endpoints(node));
 
         LocalNode restored = operator.node(directory.resolve("restored"), "n1");
         balsa("restore", file.toString(), "--data-dir=" + restored.data, "--raft=" + restored.raft);

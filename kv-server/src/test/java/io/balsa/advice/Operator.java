@@ -45,20 +45,20 @@ final class Operator implements AfterEachCallback {
     private final List<String> followed = new ArrayList<>();
 
     /** A command as a finding prints it. */
-    record Printed(String text) {
-        Printed with(String placeholder, Object value) {
+    record PrintedCommand(String text) {
+        PrintedCommand with(String placeholder, Object value) {
             assertThat(text).contains(placeholder);
-            return new Printed(text.replace(placeholder, value.toString()));
+            return new PrintedCommand(text.replace(placeholder, value.toString()));
         }
     }
 
     /** A finding, with the arguments of the {@code doctor} that reported it. */
-    record Seen(Finding finding, List<String> doctorArguments) {
+    record ReportedFinding(Finding finding, List<String> doctorArguments) {
         /** Returns the command that begins with {@code start}. It ends at a quote or with the advice. */
-        Printed command(String start) {
+        PrintedCommand command(String start) {
             Matcher command = Pattern.compile(Pattern.quote(start) + "[^']*").matcher(finding.mend());
             assertThat(command.find()).as("%s in %s", start, finding).isTrue();
-            return new Printed(command.group());
+            return new PrintedCommand(command.group());
         }
 
         void awaitGone() {
@@ -97,12 +97,12 @@ final class Operator implements AfterEachCallback {
     }
 
     /** Waits until {@code doctor} reports a finding with this name, and with {@code text} in its advice. */
-    static Seen sees(String name, String text, String... doctorArguments) {
+    static ReportedFinding awaitFinding(String name, String text, String... doctorArguments) {
         Predicate<Finding> wanted =
                 finding -> finding.name().equals(name) && finding.mend().contains(text);
         List<String> arguments = List.of(doctorArguments);
         List<Finding> findings = awaitFindings(arguments, all -> all.stream().anyMatch(wanted));
-        return new Seen(findings.stream().filter(wanted).findFirst().orElseThrow(), arguments);
+        return new ReportedFinding(findings.stream().filter(wanted).findFirst().orElseThrow(), arguments);
     }
 
     static List<Finding> awaitFindings(List<String> doctorArguments, Predicate<List<Finding>> condition) {
@@ -126,7 +126,7 @@ final class Operator implements AfterEachCallback {
      *
      * @param context the options that an operator's environment or working directory would supply
      */
-    String follow(Printed command, String... context) throws IOException, InterruptedException {
+    String follow(PrintedCommand command, String... context) throws IOException, InterruptedException {
         followed.add(command.text());
         if (command.text().startsWith("balsa ")) {
             return balsa(command.text().substring("balsa ".length()), context);

@@ -1,13 +1,13 @@
 package io.balsa.advice;
 
 import static io.balsa.advice.Operator.STEADY;
+import static io.balsa.advice.Operator.awaitFinding;
 import static io.balsa.advice.Operator.balsa;
 import static io.balsa.advice.Operator.endpoints;
-import static io.balsa.advice.Operator.sees;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.advice.Operator.Seen;
+import io.balsa.advice.Operator.ReportedFinding;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -65,12 +65,12 @@ final class ServerAdviceTest {
         String dir = "--dir=" + directory;
         String ca = "--cacert=" + directory.resolve("ca.pem");
         LocalNode n1 = operator.cluster(directory, 1).get(0);
-        Seen plain = sees("plain-text", CERT, exposed("http", n1));
+        ReportedFinding plain = awaitFinding("plain-text", CERT, exposed("http", n1));
         operator.follow(plain.command(CERT).with("ID=HOST", "n1=127.0.0.1"), dir);
         n1.stop();
         enableTls(n1);
         n1.start(STEADY);
-        new Seen(plain.finding(), List.of(exposed("https", n1), ca)).awaitGone();
+        new ReportedFinding(plain.finding(), List.of(exposed("https", n1), ca)).awaitGone();
 
         String cluster = "--endpoints=https://" + n1.http;
         LocalNode n2 = operator.node(directory, "n2");
@@ -81,13 +81,16 @@ final class ServerAdviceTest {
         balsa("member add n2=" + n2.raft, cluster, ca);
 
         String[] machine = {"--config=" + n2.file, "--", moved};
-        followBoth(sees("certificate-expires", CERT, cluster, ca), sees("certificate-expires", CERT, machine), dir);
-        followBoth(sees("url-silent", CERT, cluster, ca), sees("certificate-host", CERT, machine), dir);
+        followBoth(
+                awaitFinding("certificate-expires", CERT, cluster, ca),
+                awaitFinding("certificate-expires", CERT, machine),
+                dir);
+        followBoth(awaitFinding("url-silent", CERT, cluster, ca), awaitFinding("certificate-host", CERT, machine), dir);
         balsa("status", moved.replace("--http=", "--endpoints=https://"), ca);
     }
 
     /** Follows two findings with the same cause, which must print the same command. */
-    private void followBoth(Seen inCluster, Seen onMachine, String context) throws Exception {
+    private void followBoth(ReportedFinding inCluster, ReportedFinding onMachine, String context) throws Exception {
         operator.follow(inCluster.command(CERT), context);
         inCluster.awaitGone();
         onMachine.awaitGone();
@@ -105,8 +108,8 @@ final class ServerAdviceTest {
     })
     void singleServerGetsBackupsMoreHistoryAndAuthentication() throws Exception {
         LocalNode n1 = operator.cluster(directory, 1).get(0);
-        Seen backup =
-                sees("old-backup", "balsa backup", "--backups=" + Files.createDirectory(directory.resolve("backups")));
+        ReportedFinding backup = awaitFinding(
+                "old-backup", "balsa backup", "--backups=" + Files.createDirectory(directory.resolve("backups")));
         operator.follow(backup.command("balsa backup"), endpoints(n1));
         backup.awaitGone();
 
@@ -114,30 +117,31 @@ final class ServerAdviceTest {
         for (int i = 0; i < 24; i++) {
             balsa("put large " + "v".repeat(50_000) + i, endpoints(n1));
         }
-        Seen history = sees("short-history", "balsa history", endpoints(n1));
+        ReportedFinding history = awaitFinding("short-history", "balsa history", endpoints(n1));
         operator.follow(history.command("balsa history"), endpoints(n1));
         history.awaitGone();
 
         for (Path each : List.of(n1.data, n1.data.resolve("state"))) {
             Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        Seen readable = sees("data-readable", "chmod", "--data-dir=" + n1.data);
+        ReportedFinding readable = awaitFinding("data-readable", "chmod", "--data-dir=" + n1.data);
         operator.follow(readable.command("chmod"));
         readable.awaitGone();
 
-        Seen open = sees("open-access", "balsa access on", exposed("http", n1));
+        ReportedFinding open = awaitFinding("open-access", "balsa access on", exposed("http", n1));
         String token = enableAuthentication(open, n1);
-        new Seen(open.finding(), List.of(exposed("http", n1), token)).awaitGone();
+        new ReportedFinding(open.finding(), List.of(exposed("http", n1), token)).awaitGone();
 
         n1.stop();
         n1.start(STEADY, "--auth");
         balsa("access off", endpoints(n1), token);
-        Seen overridden = sees("authentication-off", "balsa access on", endpoints(n1));
-        new Seen(overridden.finding(), List.of(endpoints(n1), enableAuthentication(overridden, n1))).awaitGone();
+        ReportedFinding overridden = awaitFinding("authentication-off", "balsa access on", endpoints(n1));
+        new ReportedFinding(overridden.finding(), List.of(endpoints(n1), enableAuthentication(overridden, n1)))
+                .awaitGone();
     }
 
     /** Returns the option that passes the printed operator token. */
-    private String enableAuthentication(Seen seen, LocalNode node) throws Exception {
+    private String enableAuthentication(ReportedFinding seen, LocalNode node) throws Exception {
         String output = operator.follow(seen.command("balsa access on"), endpoints(node));
         String token = output.lines().findFirst().orElseThrow();
         return "--token-file=" + Files.writeString(Files.createTempFile(directory, "operator", ""), token);
@@ -152,12 +156,13 @@ final class ServerAdviceTest {
         LocalNode n1 = operator.cluster(directory, 1).get(0);
         n1.stop();
         Files.setOwner(n1.data, user);
-        Seen mixed = sees("mixed-owners", "chown", "--data-dir=" + n1.data);
+        ReportedFinding mixed = awaitFinding("mixed-owners", "chown", "--data-dir=" + n1.data);
         operator.follow(mixed.command("chown"));
         mixed.awaitGone();
 
         Path token = Files.writeString(Files.createTempFile(directory, "operator", ""), "long".repeat(8));
-        Seen unreadable = sees("unusable-file", "chown", "--config=" + n1.file, "--", "--operator-token=" + token);
+        ReportedFinding unreadable =
+                awaitFinding("unusable-file", "chown", "--config=" + n1.file, "--", "--operator-token=" + token);
         operator.follow(unreadable.command("chown"));
         unreadable.awaitGone();
     }

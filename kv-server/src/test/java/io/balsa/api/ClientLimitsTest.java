@@ -31,20 +31,20 @@ class ClientLimitsTest {
     @Test
     void onlyTheConnectionAboveThePerClientLimitIsClosed() throws IOException {
         try (TestServer server = server(2, 0, 0)) {
-            List<Wire> open = new ArrayList<>();
+            List<RawConnection> open = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                Wire wire = new Wire(server.port);
-                assertThat(wire.send(GET).answer()).startsWith("HTTP/1.1 404 ");
+                RawConnection wire = new RawConnection(server.port);
+                assertThat(wire.send(GET).readResponse()).startsWith("HTTP/1.1 404 ");
                 open.add(wire);
             }
-            try (Wire third = new Wire(server.port)) {
+            try (RawConnection third = new RawConnection(server.port)) {
                 assertThat(third.isClosedByServer()).isTrue();
             }
-            try (Wire other = new Wire(OTHER, server.port)) {
-                assertThat(other.send(GET).answer()).startsWith("HTTP/1.1 404 ");
+            try (RawConnection other = new RawConnection(OTHER, server.port)) {
+                assertThat(other.send(GET).readResponse()).startsWith("HTTP/1.1 404 ");
             }
-            for (Wire wire : open) {
-                assertThat(wire.send(GET).answer()).startsWith("HTTP/1.1 404 ");
+            for (RawConnection wire : open) {
+                assertThat(wire.send(GET).readResponse()).startsWith("HTTP/1.1 404 ");
                 wire.close();
             }
         }
@@ -53,15 +53,15 @@ class ClientLimitsTest {
     @Test
     void clientAboveItsRateLimitGets429WithRetryAfter() throws IOException {
         try (TestServer server = server(10, 5, 0);
-                Wire greedy = new Wire(server.port);
-                Wire other = new Wire(OTHER, server.port)) {
+                RawConnection greedy = new RawConnection(server.port);
+                RawConnection other = new RawConnection(OTHER, server.port)) {
             String answer = "";
             int served = -1;
             long askedAt = 0;
             while (!answer.startsWith("HTTP/1.1 429 ")) {
                 served++;
                 askedAt = System.nanoTime();
-                answer = greedy.send(GET).answer();
+                answer = greedy.send(GET).readResponse();
             }
             assertThat(served).isBetween(5, 20);
             assertThat(answer)
@@ -69,21 +69,23 @@ class ClientLimitsTest {
                     .contains("exceeded the rate limit of 5 requests per second");
             // Else it would ask again at once, and keep the server as busy as before.
             assertThat(System.nanoTime() - askedAt).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(900));
-            assertThat(greedy.send(GET).answer()).startsWith("HTTP/1.1 404 ");
-            assertThat(other.send(GET).answer()).startsWith("HTTP/1.1 404 ");
+            assertThat(greedy.send(GET).readResponse()).startsWith("HTTP/1.1 404 ");
+            assertThat(other.send(GET).readResponse()).startsWith("HTTP/1.1 404 ");
         }
     }
 
     @Test
     void bandwidthLimitCountsRequestAndResponseBytes() throws IOException {
         try (TestServer server = server(10, 0, 10_000);
-                Wire greedy = new Wire(server.port);
-                Wire other = new Wire(OTHER, server.port)) {
-            assertThat(greedy.send(put(100_000)).answer()).startsWith("HTTP/1.1 201 "); // Begun, so finished.
-            assertThat(greedy.send(GET).answer()).startsWith("HTTP/1.1 429 ").contains("10000 bytes per second");
+                RawConnection greedy = new RawConnection(server.port);
+                RawConnection other = new RawConnection(OTHER, server.port)) {
+            assertThat(greedy.send(put(100_000)).readResponse()).startsWith("HTTP/1.1 201 "); // Begun, so finished.
+            assertThat(greedy.send(GET).readResponse())
+                    .startsWith("HTTP/1.1 429 ")
+                    .contains("10000 bytes per second");
             String get = "GET /v1/kv/a?raw HTTP/1.1\r\nHost: h\r\n\r\n";
-            assertThat(other.send(get).answer()).startsWith("HTTP/1.1 200 ");
-            assertThat(other.send(get).answer()).startsWith("HTTP/1.1 429 ");
+            assertThat(other.send(get).readResponse()).startsWith("HTTP/1.1 200 ");
+            assertThat(other.send(get).readResponse()).startsWith("HTTP/1.1 429 ");
         }
     }
 }

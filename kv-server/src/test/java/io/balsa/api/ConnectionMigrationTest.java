@@ -61,8 +61,8 @@ class ConnectionMigrationTest {
         server.close();
     }
 
-    private Wire wire() throws IOException {
-        return new Wire(sockets(), server.port);
+    private RawConnection wire() throws IOException {
+        return new RawConnection(sockets(), server.port);
     }
 
     private static String put(String key, String value) {
@@ -78,8 +78,8 @@ class ConnectionMigrationTest {
                 + BATCH.length() + "\r\n\r\n" + BATCH;
     }
 
-    private boolean isAtRaft(Wire wire) throws IOException {
-        assertThat(wire.send(get("/v1/kv/where")).answer()).startsWith("HTTP/1.1 404 ");
+    private boolean isAtRaft(RawConnection wire) throws IOException {
+        assertThat(wire.send(get("/v1/kv/where")).readResponse()).startsWith("HTTP/1.1 404 ");
         return server.node.caller() == raft;
     }
 
@@ -104,10 +104,10 @@ class ConnectionMigrationTest {
 
     @Test
     void connectionMovesToTheRaftEventLoopOnItsFirstWrite() throws IOException {
-        try (Wire wire = wire();
-                Wire reader = wire()) {
+        try (RawConnection wire = wire();
+                RawConnection reader = wire()) {
             assertThat(isAtRaft(wire)).isFalse();
-            assertThat(wire.send(put("first", "x")).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(wire.send(put("first", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(server.node.caller()).isSameAs(raft);
             assertThat(isAtRaft(wire)).isTrue();
             assertThat(isAtRaft(reader)).isFalse();
@@ -117,8 +117,8 @@ class ConnectionMigrationTest {
 
     @Test
     void batchMovesTheConnectionToTheRaftEventLoop() throws IOException {
-        try (Wire wire = wire()) {
-            assertThat(wire.send(batch()).answer()).contains("\"status\":201");
+        try (RawConnection wire = wire()) {
+            assertThat(wire.send(batch()).readResponse()).contains("\"status\":201");
             assertThat(server.node.caller()).isSameAs(raft);
         }
     }
@@ -133,7 +133,7 @@ class ConnectionMigrationTest {
                 + put("pieces", "y".repeat(70_000))
                 + get("/v1/kv/pieces?raw");
         for (int piece : new int[] {requests.length(), 1_000, 97, 40}) {
-            try (Wire wire = wire()) {
+            try (RawConnection wire = wire()) {
                 CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
                     try {
                         for (int at = 0; at < requests.length(); at += piece) {
@@ -143,15 +143,15 @@ class ConnectionMigrationTest {
                         throw new AssertionError(broken);
                     }
                 });
-                assertThat(wire.answer()).contains("HTTP/1.1 ");
-                assertThat(wire.answer()).contains("\"key\":\"pieces\"");
-                assertThat(wire.answer()).contains("\"key\":\"pieces\"");
-                assertThat(wire.answer()).endsWith("\r\n\r\ntwo");
-                assertThat(wire.answer()).contains("\"results\":[");
-                assertThat(wire.answer()).contains("\"key\":\"pieces\"");
-                assertThat(wire.answer()).endsWith("y".repeat(70_000));
+                assertThat(wire.readResponse()).contains("HTTP/1.1 ");
+                assertThat(wire.readResponse()).contains("\"key\":\"pieces\"");
+                assertThat(wire.readResponse()).contains("\"key\":\"pieces\"");
+                assertThat(wire.readResponse()).endsWith("\r\n\r\ntwo");
+                assertThat(wire.readResponse()).contains("\"results\":[");
+                assertThat(wire.readResponse()).contains("\"key\":\"pieces\"");
+                assertThat(wire.readResponse()).endsWith("y".repeat(70_000));
                 sent.join();
-                assertThat(wire.send(put("pieces", "z")).answer()).startsWith("HTTP/1.1 200 ");
+                assertThat(wire.send(put("pieces", "z")).readResponse()).startsWith("HTTP/1.1 200 ");
                 assertThat(isAtRaft(wire)).isTrue();
             }
         }
@@ -160,22 +160,22 @@ class ConnectionMigrationTest {
 
     @Test
     void connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused() throws IOException {
-        List<Wire> wires = new ArrayList<>();
+        List<RawConnection> wires = new ArrayList<>();
         try {
             for (int i = 0; i < Limits.CONNECTIONS_AT_RAFT_MAX + 1; i++) {
-                Wire wire = wire();
+                RawConnection wire = wire();
                 wires.add(wire);
-                assertThat(wire.send(put("place", "x")).answer()).startsWith("HTTP/1.1 20");
+                assertThat(wire.send(put("place", "x")).readResponse()).startsWith("HTTP/1.1 20");
                 assertThat(isAtRaft(wire)).isEqualTo(i < Limits.CONNECTIONS_AT_RAFT_MAX);
             }
-            Wire last = wires.get(Limits.CONNECTIONS_AT_RAFT_MAX);
+            RawConnection last = wires.get(Limits.CONNECTIONS_AT_RAFT_MAX);
             wires.get(0).close();
             await().untilAsserted(() -> {
-                assertThat(last.send(put("place", "x")).answer()).startsWith("HTTP/1.1 200 ");
+                assertThat(last.send(put("place", "x")).readResponse()).startsWith("HTTP/1.1 200 ");
                 assertThat(isAtRaft(last)).isTrue();
             });
         } finally {
-            for (Wire wire : wires) {
+            for (RawConnection wire : wires) {
                 wire.close();
             }
         }
@@ -185,24 +185,24 @@ class ConnectionMigrationTest {
     @Test
     void readOnlyConnectionIsServedWhileTheRaftThreadIsBlocked() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
-        try (Wire writer = wire();
-                Wire health = wire()) {
-            assertThat(writer.send(put("waits", "x")).answer()).startsWith("HTTP/1.1 201 ");
+        try (RawConnection writer = wire();
+                RawConnection health = wire()) {
+            assertThat(writer.send(put("waits", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
             raftWaitsFor(disk);
             writer.send(put("waits", "y"));
-            assertThat(health.send(get("/livez")).answer()).startsWith("HTTP/1.1 200 ");
+            assertThat(health.send(get("/livez")).readResponse()).startsWith("HTTP/1.1 200 ");
             assertThat(isAtRaft(health)).isFalse();
             disk.countDown();
-            assertThat(writer.answer()).startsWith("HTTP/1.1 200 ");
+            assertThat(writer.readResponse()).startsWith("HTTP/1.1 200 ");
         }
     }
 
     @Test
     void shutdownClosesConnectionsOnTheRaftEventLoop() throws Exception {
-        try (Wire idle = wire();
-                Wire busy = wire()) {
-            assertThat(idle.send(put("idle", "x")).answer()).startsWith("HTTP/1.1 201 ");
-            assertThat(busy.send(put("busy", "x")).answer()).startsWith("HTTP/1.1 201 ");
+        try (RawConnection idle = wire();
+                RawConnection busy = wire()) {
+            assertThat(idle.send(put("idle", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
+            assertThat(busy.send(put("busy", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
             server.node.hold();
             busy.send(put("busy", "y"));
             await().until(() -> server.node.writes() == 3);
@@ -210,7 +210,7 @@ class ConnectionMigrationTest {
                     server.api.stop().toCompletionStage().toCompletableFuture();
             assertThat(idle.isClosedByServer()).isTrue();
             server.node.release();
-            assertThat(busy.answer()).startsWith("HTTP/1.1 200 ");
+            assertThat(busy.readResponse()).startsWith("HTTP/1.1 200 ");
             assertThat(busy.isClosedByServer()).isTrue();
             stopped.get(5, TimeUnit.SECONDS);
         }
@@ -220,18 +220,18 @@ class ConnectionMigrationTest {
     /** Whose answer would come on the event loop that it has left. */
     @Test
     void connectionDoesNotMoveWhileARequestIsInFlight() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             server.node.hold();
             long reads = server.node.reads();
             wire.send(get("/v1/kv/under-way"));
             await().until(() -> server.node.reads() == reads + 1);
             wire.send(put("under-way", "x"));
             server.node.release();
-            assertThat(wire.answer()).startsWith("HTTP/1.1 404 ");
-            assertThat(wire.answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 404 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(server.node.caller()).isNotSameAs(raft);
             assertThat(isAtRaft(wire)).isFalse();
-            assertThat(wire.send(put("under-way", "y")).answer()).startsWith("HTTP/1.1 200 ");
+            assertThat(wire.send(put("under-way", "y")).readResponse()).startsWith("HTTP/1.1 200 ");
             assertThat(server.node.caller()).isSameAs(raft);
         }
     }
@@ -239,10 +239,10 @@ class ConnectionMigrationTest {
     /** What is written is flushed a moment later; both requests come in one piece. */
     @Test
     void connectionDoesNotMoveBeforeItsResponsesAreFlushed() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(get("/v1/limits") + put("flushed", "x"));
-            assertThat(wire.answer()).startsWith("HTTP/1.1 200 ");
-            assertThat(wire.answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 200 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(server.node.caller()).isNotSameAs(raft);
         }
     }
@@ -251,10 +251,10 @@ class ConnectionMigrationTest {
     @Test
     void slowReaderReceivesAllOfItsResponses() throws IOException {
         String value = "v".repeat(1_000_000);
-        try (Wire wire = wire()) {
-            assertThat(wire.send(put("late", value)).answer()).startsWith("HTTP/1.1 201 ");
+        try (RawConnection wire = wire()) {
+            assertThat(wire.send(put("late", value)).readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(isAtRaft(wire)).as("after a large upload").isFalse();
-            assertThat(wire.send(put("small", "v")).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(wire.send(put("small", "v")).readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(isAtRaft(wire)).isTrue();
             long reads = server.node.reads();
             for (int i = 0; i < 10; i++) {
@@ -262,7 +262,7 @@ class ConnectionMigrationTest {
             }
             await().until(() -> server.node.reads() == reads + 10);
             for (int i = 0; i < 10; i++) {
-                assertThat(wire.answer()).endsWith(value);
+                assertThat(wire.readResponse()).endsWith(value);
             }
         }
     }
@@ -271,8 +271,8 @@ class ConnectionMigrationTest {
     void closedConnectionsDoNotLeakMemory() throws Exception {
         long before = connectionsInMemory();
         for (int i = 0; i < 100; i++) {
-            try (Wire wire = wire()) {
-                assertThat(wire.send(put("forgotten", "x")).answer()).startsWith("HTTP/1.1 20");
+            try (RawConnection wire = wire()) {
+                assertThat(wire.send(put("forgotten", "x")).readResponse()).startsWith("HTTP/1.1 20");
             }
         }
         awaitNoConnection();
@@ -298,7 +298,7 @@ class ConnectionMigrationTest {
     @Test
     void responseThatIsReadyAtShutdownIsStillSent() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             server.node.hold();
             wire.send(put("ready", "x"));
             await().until(() -> server.node.writes() == 1);
@@ -307,7 +307,7 @@ class ConnectionMigrationTest {
                     server.api.stop().toCompletionStage().toCompletableFuture();
             server.node.release();
             disk.countDown();
-            assertThat(wire.answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
             stopped.get(5, TimeUnit.SECONDS);
         }
     }
@@ -315,10 +315,10 @@ class ConnectionMigrationTest {
     @Test
     void disconnectDuringTheFirstWriteLeaksNoRaftEventLoopConnectionSlot() throws IOException {
         for (int i = 0; i < 40; i++) {
-            try (Wire wire = wire()) {
+            try (RawConnection wire = wire()) {
                 wire.send(put("half/" + i, "x").substring(0, 20 + i));
             }
-            try (Wire wire = wire()) {
+            try (RawConnection wire = wire()) {
                 wire.send(put("gone/" + i, "x"));
             }
         }
@@ -329,16 +329,16 @@ class ConnectionMigrationTest {
     @Test
     void connectionsOnAStalledLoopAreEndedWithoutItAndNoOthersMoveThere() throws IOException {
         CountDownLatch disk = new CountDownLatch(1);
-        try (Wire moved = wire();
-                Wire later = wire()) {
-            assertThat(moved.send(put("a", "1")).answer()).startsWith("HTTP/1.1 201 ");
+        try (RawConnection moved = wire();
+                RawConnection later = wire()) {
+            assertThat(moved.send(put("a", "1")).readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(isAtRaft(moved)).isTrue();
             raftWaitsFor(disk);
             moved.send(put("a", "2"));
             server.api.raftSlots().setOpen(false);
             server.api.raftSlots().disconnectAll();
             assertThat(moved.isClosedByServer()).isTrue();
-            assertThat(later.send(put("b", "1")).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(later.send(put("b", "1")).readResponse()).startsWith("HTTP/1.1 201 ");
             assertThat(isAtRaft(later)).isFalse();
         } finally {
             disk.countDown();

@@ -17,9 +17,9 @@ class CrossSiteTest {
     private static final TestServer server = new TestServer();
 
     private static String post(String headers) throws IOException {
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             return wire.send("POST /v1/kv/q/ HTTP/1.1\r\nHost: h:1\r\nContent-Length: 1\r\n" + headers + "\r\nx")
-                    .answer();
+                    .readResponse();
         }
     }
 
@@ -62,11 +62,11 @@ class CrossSiteTest {
     @Test
     void corsPreflightIsNeverGranted() throws IOException {
         assertThat(post(STRANGER + "Content-Type: application/json\r\n")).startsWith("HTTP/1.1 201 ");
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             assertThat(wire.send("OPTIONS /v1/kv/q/ HTTP/1.1\r\nHost: h:1\r\n" + STRANGER
                                     + "Access-Control-Request-Method: POST\r\n"
                                     + "Access-Control-Request-Headers: content-type\r\n\r\n")
-                            .answer())
+                            .readResponse())
                     .startsWith("HTTP/1.1 405 ")
                     .doesNotContainIgnoringCase("access-control-allow");
         }

@@ -76,9 +76,9 @@ class DocumentedResponsesTest {
             server.put(target, "x");
             server.delete(target);
         });
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
         server.put(target, "more");
-        server.shortage = null;
+        server.spaceAlarm = null;
         server.delete(target);
         server.get(target);
         server.put(target, "again");
@@ -98,9 +98,9 @@ class DocumentedResponsesTest {
         server.send("POST", form + "every/", value, "Idempotency-Key", "late", "Idempotency-Since", "0");
         server.node.heal();
         whenTheNodeDoesNotServe(() -> server.send("POST", form + "every/", value));
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
         server.send("POST", form + "every/", value);
-        server.shortage = null;
+        server.spaceAlarm = null;
     }
 
     private static void txnAnswers() {
@@ -112,9 +112,9 @@ class DocumentedResponsesTest {
         server.put("/v1/kv/every-number", "one");
         server.send("POST", "/v1/txn", incr);
         whenTheNodeDoesNotServe(() -> server.send("POST", "/v1/txn", incr));
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
         server.send("POST", "/v1/txn", incr);
-        server.shortage = null;
+        server.spaceAlarm = null;
     }
 
     private static void historyAnswers() {
@@ -208,7 +208,7 @@ class DocumentedResponsesTest {
         server.send("POST", lock, ttl, "Idempotency-Key", "lock");
         server.send("POST", lock, utf8("{\"ttl\":\"40s\"}"), "Idempotency-Key", "lock");
         server.delete(held, "Idempotency-Key", "lock");
-        server.node.pass(30_010);
+        server.node.advanceLeaseTime(30_010);
         server.send("POST", lock, ttl, "Idempotency-Key", "lock");
         String tooLong = "/v1/locks/" + "l".repeat(256);
         server.get(tooLong);
@@ -234,7 +234,7 @@ class DocumentedResponsesTest {
             requests.run();
         }
         server.node.heal();
-        server.node.breakDown();
+        server.node.throwOnCalls();
         requests.run();
         server.node.heal();
     }
@@ -285,10 +285,10 @@ class DocumentedResponsesTest {
         String body = "{\"operations\":[" + String.join(",", Collections.nCopies(writes, put)) + "]}";
         long before = server.node.writes();
         server.node.hold();
-        List<Wire> held = new ArrayList<>();
+        List<RawConnection> held = new ArrayList<>();
         try {
             for (int i = 0; i < batches; i++) {
-                held.add(new Wire(server.port)
+                held.add(new RawConnection(server.port)
                         .send("POST /v1/batch HTTP/1.1\r\nHost: h\r\nContent-Length: " + body.length() + "\r\n\r\n"
                                 + body));
             }
@@ -300,8 +300,8 @@ class DocumentedResponsesTest {
                     .isEqualTo(429);
         } finally {
             server.node.release();
-            for (Wire wire : held) {
-                assertThat(wire.answer()).startsWith("HTTP/1.1 200");
+            for (RawConnection wire : held) {
+                assertThat(wire.readResponse()).startsWith("HTTP/1.1 200");
                 wire.close();
             }
         }
@@ -311,17 +311,17 @@ class DocumentedResponsesTest {
     private static void serverAnswers() throws Exception {
         server.get("/v1/cluster/servers");
         server.get("/v1/cluster/servers?x=1");
-        server.others.hold();
-        List<Wire> held = new ArrayList<>();
+        server.peers.hold();
+        List<RawConnection> held = new ArrayList<>();
         try {
             for (int i = 0; i < 20; i++) {
-                held.add(new Wire(server.port).send("GET /v1/cluster/servers HTTP/1.1\r\nHost: h\r\n\r\n"));
+                held.add(new RawConnection(server.port).send("GET /v1/cluster/servers HTTP/1.1\r\nHost: h\r\n\r\n"));
             }
-            await().until(() -> server.others.held() == 2 * 8 * 2); // Event loops, requests, servers that are asked.
+            await().until(() -> server.peers.held() == 2 * 8 * 2); // Event loops, requests, servers that are asked.
             assertThat(server.get("/v1/cluster/servers").status()).isEqualTo(429);
         } finally {
-            server.others.release();
-            for (Wire wire : held) {
+            server.peers.release();
+            for (RawConnection wire : held) {
                 wire.close();
             }
         }
@@ -358,14 +358,14 @@ class DocumentedResponsesTest {
         server.delete("/v1/cluster/members/three");
         server.send("POST", "/v1/cluster/members/four/promote", null);
         for (Proposal.Reason reason : Proposal.Reason.values()) {
-            server.node.answerChanges((change, expected) ->
+            server.node.onMembershipChange((change, expected) ->
                     new ChangeResult.Rejected(new Proposal.Rejected(reason, "because", 57), null, 7));
             all.run();
         }
-        server.node.answerChanges(
+        server.node.onMembershipChange(
                 (change, expected) -> new ChangeResult.Unknown(Uncertainty.COMMIT_TIMEOUT, InProcessNode.OWN, 7));
         all.run();
-        server.found = new MemberProbe.Result.Unusable("nobody is there");
+        server.probeResult = new MemberProbe.Result.Unusable("nobody is there");
         server.send("POST", "/v1/cluster/members", fourth);
         server.heal();
         server.node.refuse(Refusal.BUSY, InProcessNode.OWN);
@@ -377,7 +377,7 @@ class DocumentedResponsesTest {
     private static void backupAnswers() throws Exception {
         server.get("/v1/snapshot?x=1");
         server.get("/v1/snapshot");
-        try (Wire slow = new Wire(server.port)) {
+        try (RawConnection slow = new RawConnection(server.port)) {
             slow.send("GET /v1/snapshot HTTP/1.1\r\nHost: h\r\n\r\n");
             await().until(() -> server.get("/v1/snapshot").status() == 429);
         }

@@ -2,7 +2,7 @@ package io.balsa.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,8 +67,8 @@ public final class EventReader implements AutoCloseable {
     }
 
     /** Returns the response's status and headers. */
-    public Answer head() {
-        return new Answer(response.statusCode(), response.headers().map(), new byte[0]);
+    public Response head() {
+        return new Response(response.statusCode(), response.headers().map(), new byte[0]);
     }
 
     /** Returns the next event, or null at the end of the stream. */

@@ -19,8 +19,8 @@ class FreePortTest {
             assertThat(server.port).isEqualTo(server.api.port()).isBetween(1, 65_535);
             server.put("/v1/kv/name", "x");
             for (int i = 0; i < 2 * EVENT_LOOPS; i++) { // Vert.x gives each event loop its turn.
-                try (Wire wire = new Wire(server.port)) {
-                    assertThat(wire.send(GET).answer())
+                try (RawConnection wire = new RawConnection(server.port)) {
+                    assertThat(wire.send(GET).readResponse())
                             .startsWith("HTTP/1.1 200 ")
                             .endsWith("x");
                 }
@@ -41,8 +41,8 @@ class FreePortTest {
             }
             for (TestServer server : new TestServer[] {one, two, three}) {
                 for (int i = 0; i < 4; i++) {
-                    try (Wire wire = new Wire(server.port)) {
-                        assertThat(wire.send(GET).answer()).endsWith("on port " + server.port);
+                    try (RawConnection wire = new RawConnection(server.port)) {
+                        assertThat(wire.send(GET).readResponse()).endsWith("on port " + server.port);
                     }
                 }
             }

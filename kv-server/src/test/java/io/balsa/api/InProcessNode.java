@@ -52,10 +52,10 @@ public final class InProcessNode implements Node, AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(daemon());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon());
     /** Added to the watches' clock. */
-    public final AtomicLong laterMillis = new AtomicLong();
+    public final AtomicLong clockOffsetMillis = new AtomicLong();
 
     public final Watches watches =
-            new Watches(1 << 20, 300, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + laterMillis.get());
+            new Watches(1 << 20, 300, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + clockOffsetMillis.get());
     private final KvStateMachine machine = new KvStateMachine(new MemoryState(), watches.log());
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
@@ -127,7 +127,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** Sets the function that computes the results of membership changes. */
-    void answerChanges(BiFunction<MembershipChange, Long, ChangeResult> response) {
+    void onMembershipChange(BiFunction<MembershipChange, Long, ChangeResult> response) {
         changeResult = response;
     }
 
@@ -140,12 +140,12 @@ public final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** Makes calls throw an unexpected exception, to simulate a bug. */
-    public void breakDown() {
+    public void throwOnCalls() {
         broken = true;
     }
 
     /** Lets lease reads use the lease instead of falling back to linearizable reads. */
-    public void takeLease() {
+    public void acquireReadLease() {
         holdsLease = true;
     }
 
@@ -297,7 +297,7 @@ public final class InProcessNode implements Node, AutoCloseable {
         return size[0];
     }
 
-    public void pass(int millis) {
+    public void advanceLeaseTime(int millis) {
         run(() -> applyNow(CommandCodec.encode(new LeaseCommand.Elapsed(millis))));
     }
 

@@ -53,17 +53,17 @@ class LongKeysContractTest {
     @Test
     void connectionWithAVeryLongRequestLineCountsAsFourUntilItCloses() throws IOException {
         try (TestServer small = limitedServer(5, 1 << 20)) {
-            try (Wire first = new Wire(small.port);
-                    Wire second = new Wire(small.port)) {
-                assertThat(first.send(get(LISTING)).answer()).startsWith("HTTP/1.1 200 ");
-                assertThat(first.send(get(LISTING)).answer()).startsWith("HTTP/1.1 200 ");
-                assertThat(second.send(get("/v1/kv/" + PREFIX)).answer()).startsWith("HTTP/1.1 404 ");
+            try (RawConnection first = new RawConnection(small.port);
+                    RawConnection second = new RawConnection(small.port)) {
+                assertThat(first.send(get(LISTING)).readResponse()).startsWith("HTTP/1.1 200 ");
+                assertThat(first.send(get(LISTING)).readResponse()).startsWith("HTTP/1.1 200 ");
+                assertThat(second.send(get("/v1/kv/" + PREFIX)).readResponse()).startsWith("HTTP/1.1 404 ");
                 assertThat(second.send("GET /" + "k".repeat(17_000)).isClosedByServer())
                         .isTrue();
             }
             await().ignoreExceptions().untilAsserted(() -> {
-                try (Wire later = new Wire(small.port)) {
-                    assertThat(later.send(get(LISTING)).answer()).startsWith("HTTP/1.1 200 ");
+                try (RawConnection later = new RawConnection(small.port)) {
+                    assertThat(later.send(get(LISTING)).readResponse()).startsWith("HTTP/1.1 200 ");
                 }
             });
         }

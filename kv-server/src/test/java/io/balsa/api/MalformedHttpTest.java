@@ -29,13 +29,13 @@ class MalformedHttpTest {
     private static final TestServer server = new TestServer(
             new HttpConfig("127.0.0.1", 0, 50, 8, 2 << 20, 128 << 20, 400, 400, 1_500, ClientLimits.DEFAULT), 1);
 
-    private static Wire wire() throws IOException {
-        return new Wire(server.port);
+    private static RawConnection wire() throws IOException {
+        return new RawConnection(server.port);
     }
 
     private static String ask(String bytes) throws IOException {
-        try (Wire wire = wire()) {
-            return wire.send(bytes).answer();
+        try (RawConnection wire = wire()) {
+            return wire.send(bytes).readResponse();
         }
     }
 
@@ -115,15 +115,15 @@ class MalformedHttpTest {
         isRefused("GET /v1/limits HTTP/1.1\r\n" + HOST + "X: a\r\n b\r\n\r\n", 400, "bad_request");
         isRefused("GET /v1/limits HTTP/1.1\r\n" + HOST + "X: a\r\n\tb: c\r\n\r\n", 400, "bad_request");
         isRefused("GET /v1/limits HTTP/1.1\r\n X: a\r\n" + HOST + "\r\n", 400, "bad_request");
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             // In pieces, after a good request on the same connection.
             assertThat(status(wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "\r\n")
-                            .answer()))
+                            .readResponse()))
                     .isEqualTo(200);
             wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "X: a\r\n")
                     .send(" b\r\n")
                     .send("\r\n");
-            assertThat(status(wire.answer())).isEqualTo(400);
+            assertThat(status(wire.readResponse())).isEqualTo(400);
         }
         // A body may begin with blanks after a line's end.
         assertThat(status(ask("PUT /v1/kv/fold HTTP/1.1\r\n" + HOST + "Content-Length: 3\r\n\r\n\n a")))
@@ -206,9 +206,9 @@ class MalformedHttpTest {
 
     @Test
     void oversizedContentLengthGets413BeforeTheBodyIsSent() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/big HTTP/1.1\r\n" + HOST + "Content-Length: 3000000\r\n\r\n");
-            String answer = wire.answer(); // Before any of the body is sent.
+            String answer = wire.readResponse(); // Before any of the body is sent.
             assertThat(status(answer)).isEqualTo(413);
             assertThat(answer)
                     .contains("\"limit\":1048576,\"actual\":3000000")
@@ -224,19 +224,19 @@ class MalformedHttpTest {
         assertThat(ask(head + "3\r\nabc\r\n2;ext=1\r\nde\r\n0\r\n\r\n")).contains("\"key\":\"chunks\"");
         assertThat(server.get("/v1/kv/chunks?raw").text()).isEqualTo("abcde");
         long before = server.node.writes();
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(head + "100001\r\n").send(new byte[(1 << 20) + 1]);
-            assertThat(status(wire.answer())).isEqualTo(413);
+            assertThat(status(wire.readResponse())).isEqualTo(413);
         }
         assertThat(server.node.writes()).isEqualTo(before);
     }
 
     @Test
     void expectContinueGets100OrAnEarlyRejection() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/expect HTTP/1.1\r\n" + HOST + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n");
-            assertThat(wire.answer()).startsWith("HTTP/1.1 100 ");
-            assertThat(status(wire.send("ok").answer())).isBetween(200, 201);
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 100 ");
+            assertThat(status(wire.send("ok").readResponse())).isBetween(200, 201);
         }
         isRefused(
                 "PUT /v1/kv/expect HTTP/1.1\r\n" + HOST + "Expect: 100-continue\r\nContent-Length: 2000000\r\n\r\n",
@@ -247,12 +247,12 @@ class MalformedHttpTest {
     @Test
     void putWithAnIncompleteBodyIsNeverProposedToRaft() throws IOException {
         long before = server.node.writes();
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/half HTTP/1.1\r\n" + HOST + "Content-Length: 10\r\n\r\n12345");
-            wire.endOfSending();
+            wire.shutdownOutput();
             assertThat(wire.isClosedByServer()).isTrue();
         }
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/half HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n5\r\n12345\r\nzz\r\n");
             assertThat(wire.isClosedByServer()).isTrue();
         }
@@ -271,17 +271,17 @@ class MalformedHttpTest {
 
     @Test
     void connectionStaysUsableAfterASmallRequestIsRejected() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/a?ttl=1 HTTP/1.1\r\n" + HOST + "Content-Length: 3\r\n\r\nabc");
-            assertThat(status(wire.answer())).isEqualTo(400);
+            assertThat(status(wire.readResponse())).isEqualTo(400);
             wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "\r\n");
-            assertThat(status(wire.answer())).isEqualTo(200);
+            assertThat(status(wire.readResponse())).isEqualTo(200);
         }
     }
 
     @Test
     void pipelinedRequestsGetResponsesInOrder() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < 20; i++) {
                 requests.append("PUT /v1/kv/pipe/")
@@ -292,16 +292,16 @@ class MalformedHttpTest {
             }
             wire.send(requests.toString());
             for (int i = 0; i < 20; i++) {
-                assertThat(wire.answer()).contains("\"key\":\"pipe/" + i + "\"");
+                assertThat(wire.readResponse()).contains("\"key\":\"pipe/" + i + "\"");
             }
         }
     }
 
     @Test
     void connectionIsClosedIfNoCompleteRequestArrivesInTime() throws IOException {
-        try (Wire silent = wire();
-                Wire slowHead = wire();
-                Wire slowBody = wire()) {
+        try (RawConnection silent = wire();
+                RawConnection slowHead = wire();
+                RawConnection slowBody = wire()) {
             slowHead.send("GET /v1/limits HTTP/1.1\r\nHost");
             slowBody.send("PUT /v1/kv/slow HTTP/1.1\r\n" + HOST + "Content-Length: 100\r\n\r\n1");
             long begin = System.nanoTime();
@@ -316,12 +316,12 @@ class MalformedHttpTest {
     @Test
     void idleTimeoutDoesNotCloseAConnectionAwaitingItsResponse() throws Exception {
         server.node.hold();
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send("PUT /v1/kv/wait HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx");
             long begin = System.nanoTime();
             await().until(() -> System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(2_500));
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(201);
         } finally {
             server.node.release();
         }
@@ -330,7 +330,7 @@ class MalformedHttpTest {
     @Test
     void tooManyRequestsOrBytesInFlightAreRefused() throws Exception {
         server.node.hold();
-        Wire[] wires = new Wire[8];
+        RawConnection[] wires = new RawConnection[8];
         try {
             for (int i = 0; i < wires.length; i++) {
                 wires[i] = wire().send("PUT /v1/kv/busy/" + i + " HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx");
@@ -344,13 +344,13 @@ class MalformedHttpTest {
         } finally {
             server.node.release();
         }
-        for (Wire wire : wires) {
-            assertThat(status(wire.answer())).isEqualTo(201);
+        for (RawConnection wire : wires) {
+            assertThat(status(wire.readResponse())).isEqualTo(201);
             wire.close();
         }
         String half = "PUT /v1/kv/busy HTTP/1.1\r\n" + HOST + "Content-Length: 1048576\r\n\r\n";
-        try (Wire first = wire();
-                Wire second = wire()) {
+        try (RawConnection first = wire();
+                RawConnection second = wire()) {
             first.send(half);
             second.send(half);
             await().until(() -> server.metrics.scrape(null).text().contains("balsa_http_in_flight_bytes 2097152.0"));
@@ -368,31 +368,31 @@ class MalformedHttpTest {
     @Test
     void shutdownCompletesInFlightRequestsAndRejectsNewConnections() throws Exception {
         try (TestServer stopping = new TestServer(HttpConfig.localhost(0), 1);
-                Wire wire = new Wire(stopping.port)) {
+                RawConnection wire = new RawConnection(stopping.port)) {
             stopping.node.hold();
             wire.send("PUT /v1/kv/last HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx");
             await().until(() -> stopping.node.writes() == 1);
             Future<Void> stopped = stopping.api.stop();
             assertThat(stopped.isComplete()).isFalse();
             stopping.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(201);
             stopped.toCompletionStage().toCompletableFuture().get(5, TimeUnit.SECONDS);
-            assertThatThrownBy(() -> new Wire(stopping.port)).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> new RawConnection(stopping.port)).isInstanceOf(ConnectException.class);
         }
     }
 
     @Test
     void connectionsAboveTheConnectionLimitAreClosed() throws IOException {
-        Wire[] wires = new Wire[60];
+        RawConnection[] wires = new RawConnection[60];
         int served = 0;
         try {
             for (int i = 0; i < wires.length; i++) {
                 wires[i] = wire();
             }
-            for (Wire wire : wires) {
+            for (RawConnection wire : wires) {
                 try {
                     served += wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "\r\n")
-                                    .answer()
+                                    .readResponse()
                                     .isEmpty()
                             ? 0
                             : 1;
@@ -401,7 +401,7 @@ class MalformedHttpTest {
                 }
             }
         } finally {
-            for (Wire wire : wires) {
+            for (RawConnection wire : wires) {
                 wire.close();
             }
         }

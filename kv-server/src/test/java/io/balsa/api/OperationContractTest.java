@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Refusal;
@@ -28,7 +28,7 @@ class OperationContractTest {
     @Test
     void unknownPathsReturn404() {
         for (String target : List.of("/v1", "/v1/kvx", "/V1/kv/a", "/v1/txns", "/livez/", "/v1/%6Bv/a", "//v1/kv/a")) {
-            Answer answer = server.get(target);
+            Response answer = server.get(target);
             assertThat(answer.status()).as(target).isEqualTo(404);
             assertThat(answer.code()).isEqualTo("not_found");
         }
@@ -53,7 +53,7 @@ class OperationContractTest {
                 if (documented.contains(method)) {
                     continue;
                 }
-                Answer answer = server.send(method, target, null);
+                Response answer = server.send(method, target, null);
                 assertThat(answer.status()).as("%s %s", method, target).isEqualTo(405);
                 assertThat(Arrays.asList(answer.header("allow").split(", ")))
                         .containsExactlyInAnyOrderElementsOf(documented);
@@ -96,7 +96,7 @@ class OperationContractTest {
     @Test
     void probesDistinguishLivenessFromReadiness() {
         assertThat(server.get("/livez").status()).isEqualTo(200);
-        Answer ready = server.get("/readyz?verbose");
+        Response ready = server.get("/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
         assertThat(ready.text()).contains("[+] n1 leads in term 7").endsWith("ready\n");
         server.node.refuse(Refusal.NO_LEADER, null);
@@ -112,10 +112,10 @@ class OperationContractTest {
     @Test
     void metricsComeAsPrometheusTextOrAsOpenMetrics() {
         server.get("/v1/limits");
-        Answer text = server.get("/metrics");
+        Response text = server.get("/metrics");
         assertThat(text.header("content-type")).startsWith("text/plain; version=0.0.4");
         assertThat(text.text()).contains("balsa_raft_has_leader 1.0").contains("route=\"/v1/limits\",status=\"200\"");
-        Answer open = server.get("/metrics", "Accept", "application/openmetrics-text; version=1.0.0");
+        Response open = server.get("/metrics", "Accept", "application/openmetrics-text; version=1.0.0");
         assertThat(open.header("content-type")).startsWith("application/openmetrics-text");
         assertThat(open.text()).endsWith("# EOF\n");
     }
@@ -123,7 +123,7 @@ class OperationContractTest {
     @Test
     void leadershipIsTransferredToTheTargetOrAnyEligibleVoter() {
         server.transfer = () -> new LeaderTransfer.Result.Done(InProcessNode.OTHER, 8);
-        Answer done = server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
+        Response done = server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
         assertThat(done.status()).isEqualTo(200);
         assertThat(done.json().path("leader").asText()).isEqualTo("n2");
         assertThat(server.transferTarget).isEqualTo(InProcessNode.OTHER);
@@ -162,12 +162,12 @@ class OperationContractTest {
     void newServerIsProbedAndThenAddedAsALearner() {
         MembershipChange[] asked = new MembershipChange[1];
         long[] revision = new long[1];
-        server.node.answerChanges((change, expected) -> {
+        server.node.onMembershipChange((change, expected) -> {
             asked[0] = change;
             revision[0] = expected;
             return new ChangeResult.Changed(server.node.membership(), InProcessNode.OWN, 7);
         });
-        Answer added = server.send("POST", "/v1/cluster/members", FOURTH, "If-Match", "\"57\"");
+        Response added = server.send("POST", "/v1/cluster/members", FOURTH, "If-Match", "\"57\"");
         assertThat(added.status()).isEqualTo(201);
         assertThat(added.header("etag")).isEqualTo("\"57\"");
         assertThat(added.json().path("failureTolerance").asInt()).isEqualTo(1);
@@ -181,12 +181,13 @@ class OperationContractTest {
                 .isEqualTo(new MembershipChange.Add(new Member(new NodeId(4), Member.Role.LEARNER, "d4", "h:1")));
         assertThat(revision[0]).isEqualTo(MembershipChange.ANY_REVISION);
 
-        server.found = new MemberProbe.Result.Unusable("n4 at 127.0.0.1:9084 belongs to cluster 'away', not to 'home'");
-        Answer unusable = server.send("POST", "/v1/cluster/members", FOURTH);
+        server.probeResult =
+                new MemberProbe.Result.Unusable("n4 at 127.0.0.1:9084 belongs to cluster 'away', not to 'home'");
+        Response unusable = server.send("POST", "/v1/cluster/members", FOURTH);
         assertThat(unusable.status()).isEqualTo(422);
         assertThat(unusable.code()).isEqualTo("member_unusable");
         assertThat(unusable.json().path("detail").asText()).contains("belongs to cluster 'away'");
-        Answer again = server.send("POST", "/v1/cluster/members", utf8("{\"id\":\"n2\",\"raftAddress\":\"h:1\"}"));
+        Response again = server.send("POST", "/v1/cluster/members", utf8("{\"id\":\"n2\",\"raftAddress\":\"h:1\"}"));
         assertThat(again.code()).isEqualTo("member_exists");
         for (String bad : List.of(
                 "",
@@ -209,7 +210,7 @@ class OperationContractTest {
     @Test
     void memberRemovalAndPromotionReturn200AndRejectionsIncludeTheReason() {
         MembershipChange[] asked = new MembershipChange[1];
-        server.node.answerChanges((change, expected) -> {
+        server.node.onMembershipChange((change, expected) -> {
             asked[0] = change;
             return new ChangeResult.Changed(server.node.membership(), InProcessNode.OWN, 7);
         });
@@ -219,9 +220,9 @@ class OperationContractTest {
                 .isEqualTo(200);
         assertThat(asked[0]).isEqualTo(new MembershipChange.Promote(new NodeId(4)));
         for (Proposal.Reason reason : Proposal.Reason.values()) {
-            server.node.answerChanges((change, expected) -> new ChangeResult.Rejected(
+            server.node.onMembershipChange((change, expected) -> new ChangeResult.Rejected(
                     new Proposal.Rejected(reason, "it may not be", 57), InProcessNode.OWN, 7));
-            Answer rejected = server.delete("/v1/cluster/members/n3", "If-Match", "\"56\"");
+            Response rejected = server.delete("/v1/cluster/members/n3", "If-Match", "\"56\"");
             assertThat(rejected.status()).isBetween(404, 412);
             assertThat(rejected.json().path("detail").asText()).isEqualTo("it may not be; nothing was changed");
             assertThat(rejected.json().path("outcome").asText()).isEqualTo("not_applied");

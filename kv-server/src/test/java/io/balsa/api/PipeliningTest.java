@@ -20,7 +20,7 @@ class PipeliningTest {
 
     /** One event loop, so that a request that was sent later is read later, whatever its connection. */
     @RegisterExtension
-    private static final TestServer server = TestServer.withoutRaftsLoop(HttpConfig.localhost(0), 1);
+    private static final TestServer server = TestServer.withoutRaftLoop(HttpConfig.localhost(0), 1);
 
     private long writesBefore;
 
@@ -35,8 +35,8 @@ class PipeliningTest {
         server.node.release();
     }
 
-    private static Wire wire() throws IOException {
-        return new Wire(server.port);
+    private static RawConnection wire() throws IOException {
+        return new RawConnection(server.port);
     }
 
     private static String put(String key, String value, String... headers) {
@@ -55,15 +55,15 @@ class PipeliningTest {
 
     /** How many writes the node has, once everything that was sent before is read. */
     private long writes() throws IOException {
-        try (Wire later = wire()) {
-            assertThat(status(later.send(get("/v1/limits")).answer())).isEqualTo(200);
+        try (RawConnection later = wire()) {
+            assertThat(status(later.send(get("/v1/limits")).readResponse())).isEqualTo(200);
         }
         return server.node.writes() - writesBefore;
     }
 
     @Test
     void pipelinedWritesRunConcurrentlyAndRespondInOrder() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < Limits.PIPELINED_REQUESTS_MAX; i++) {
                 requests.append(put("side/" + i, "x"));
@@ -72,43 +72,43 @@ class PipeliningTest {
             assertThat(writes()).isEqualTo(Limits.PIPELINED_REQUESTS_MAX);
             server.node.release();
             for (int i = 0; i < Limits.PIPELINED_REQUESTS_MAX; i++) {
-                assertThat(wire.answer()).contains("\"key\":\"side/" + i + "\"");
+                assertThat(wire.readResponse()).contains("\"key\":\"side/" + i + "\"");
             }
         }
     }
 
     @Test
     void pipelinedWriteSeesTheEffectOfThePreviousOne() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("chain", "a", "If-None-Match: *\r\n")
                     + put("chain", "b", "If-None-Match: *\r\n")
                     + "DELETE /v1/kv/chain HTTP/1.1\r\n" + HOST + "\r\n"
                     + put("chain", "c", "If-None-Match: *\r\n"));
             assertThat(writes()).isEqualTo(4);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(status(wire.answer())).isEqualTo(412);
-            assertThat(wire.answer()).contains("\"deleted\":1");
-            assertThat(status(wire.answer())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(412);
+            assertThat(wire.readResponse()).contains("\"deleted\":1");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
         }
     }
 
     /** One that names several revisions may take a second attempt. */
     @Test
     void pipelinedWriteWaitsForAnEarlierWriteWithSeveralIfMatchEtags() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             server.node.release();
             Matcher revision = Pattern.compile("\"modRevision\":(\\d+)")
-                    .matcher(wire.send(put("attempts", "a")).answer());
+                    .matcher(wire.send(put("attempts", "a")).readResponse());
             assertThat(revision.find()).isTrue();
             server.node.hold();
             wire.send(put("attempts", "b", "If-Match: \"1000000\", \"" + revision.group(1) + "\"\r\n")
                     + put("attempts", "c"));
             assertThat(writes()).isEqualTo(2);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(200);
-            assertThat(status(wire.answer())).isEqualTo(200);
-            assertThat(wire.send(get("/v1/kv/attempts?raw")).answer()).endsWith("\r\n\r\nc");
+            assertThat(status(wire.readResponse())).isEqualTo(200);
+            assertThat(status(wire.readResponse())).isEqualTo(200);
+            assertThat(wire.send(get("/v1/kv/attempts?raw")).readResponse()).endsWith("\r\n\r\nc");
         }
         assertThat(writes()).isEqualTo(4);
     }
@@ -116,7 +116,7 @@ class PipeliningTest {
     @Test
     void pipelinedRequestsInFlightAreLimited() throws IOException {
         int many = 3 * Limits.PIPELINED_REQUESTS_MAX;
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < many; i++) {
                 requests.append(put("many/" + i, "x".repeat(2_000)));
@@ -133,7 +133,7 @@ class PipeliningTest {
             assertThat(writes()).isEqualTo(Limits.PIPELINED_REQUESTS_MAX);
             server.node.release();
             for (int i = 0; i < many; i++) {
-                assertThat(wire.answer()).contains("\"key\":\"many/" + i + "\"");
+                assertThat(wire.readResponse()).contains("\"key\":\"many/" + i + "\"");
             }
             assertThat(writes()).isEqualTo(many);
         }
@@ -141,14 +141,14 @@ class PipeliningTest {
 
     @Test
     void alternatingPipelinedReadsAndWritesRunSequentially() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("turn", "one") + get("/v1/kv/turn?raw") + put("turn", "two") + get("/v1/kv/turn?raw"));
             assertThat(writes()).isEqualTo(1);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(wire.answer()).endsWith("\r\n\r\none");
-            assertThat(status(wire.answer())).isEqualTo(200);
-            assertThat(wire.answer()).endsWith("\r\n\r\ntwo");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(wire.readResponse()).endsWith("\r\n\r\none");
+            assertThat(status(wire.readResponse())).isEqualTo(200);
+            assertThat(wire.readResponse()).endsWith("\r\n\r\ntwo");
         }
     }
 
@@ -159,29 +159,29 @@ class PipeliningTest {
                 + batch.length() + "\r\n\r\n" + batch;
         String cautious =
                 "PUT /v1/kv/expect HTTP/1.1\r\n" + HOST + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\nok";
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("alone", "x") + post + post + cautious + put("alone", "y"));
             assertThat(writes()).isEqualTo(1);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(wire.answer()).contains("\"results\":[").contains("\"status\":201");
-            assertThat(wire.answer()).contains("\"results\":[").contains("\"status\":200");
-            assertThat(wire.answer()).startsWith("HTTP/1.1 100 ");
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(status(wire.answer())).isEqualTo(200);
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(wire.readResponse()).contains("\"results\":[").contains("\"status\":201");
+            assertThat(wire.readResponse()).contains("\"results\":[").contains("\"status\":200");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 100 ");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(200);
         }
     }
 
     @Test
     void continueResponseIsSentAfterEarlierResponses() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("continue/1", "x") + "PUT /v1/kv/continue/2 HTTP/1.1\r\n" + HOST
                     + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n");
             assertThat(writes()).isEqualTo(1);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(status(wire.answer())).isEqualTo(100);
-            assertThat(wire.send("ok").answer()).contains("\"key\":\"continue/2\"");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(100);
+            assertThat(wire.send("ok").readResponse()).contains("\"key\":\"continue/2\"");
         }
     }
 
@@ -189,9 +189,9 @@ class PipeliningTest {
     void connectionCloseHeaderClosesTheSocketPromptlyAfterTheResponse() throws IOException {
         long begin = System.nanoTime();
         for (int i = 0; i < 10; i++) {
-            try (Wire wire = wire()) {
+            try (RawConnection wire = wire()) {
                 wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "Connection: close\r\n\r\n");
-                assertThat(wire.answer()).startsWith("HTTP/1.1 200 ").containsIgnoringCase("connection: close");
+                assertThat(wire.readResponse()).startsWith("HTTP/1.1 200 ").containsIgnoringCase("connection: close");
                 assertThat(wire.isClosedByServer()).isTrue();
             }
         }
@@ -201,42 +201,42 @@ class PipeliningTest {
 
     @Test
     void responseWaitsForEarlierResponses() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(get("/v1/kv/order") + get("/v1/limits") + get("/v1/nowhere"));
             assertThat(writes()).isZero();
             server.node.release();
-            assertThat(wire.answer()).contains("key_not_found");
-            assertThat(wire.answer()).contains("\"valueBytes\"");
-            assertThat(wire.answer()).contains("\"code\":\"not_found\"");
+            assertThat(wire.readResponse()).contains("key_not_found");
+            assertThat(wire.readResponse()).contains("\"valueBytes\"");
+            assertThat(wire.readResponse()).contains("\"code\":\"not_found\"");
         }
     }
 
     @Test
     void rejectionKeepsItsPositionAmongPipelinedResponses() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("refusal/1", "x") + put("refusal/2?ttl=1", "x") + put("refusal/3", "x"));
             assertThat(writes()).isEqualTo(2);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(status(wire.answer())).isEqualTo(400);
-            assertThat(wire.answer()).contains("\"key\":\"refusal/3\"");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(status(wire.readResponse())).isEqualTo(400);
+            assertThat(wire.readResponse()).contains("\"key\":\"refusal/3\"");
         }
     }
 
     @Test
     void fatalRejectionClosesTheConnectionAfterEarlierResponses() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("end/1", "x") + "PUT /v1/kv/end/2 HTTP/1.1\r\n" + HOST + "Content-Length: 3000000\r\n\r\n");
             assertThat(writes()).isEqualTo(1);
             server.node.release();
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(wire.answer()).startsWith("HTTP/1.1 413 ").containsIgnoringCase("connection: close");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 413 ").containsIgnoringCase("connection: close");
             assertThat(wire.isClosedByServer()).isTrue();
         }
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("end/3", "x") + "PUT /v1/kv/end/4 HTTP/1.1\r\n folded\r\n\r\n" + put("end/5", "x"));
-            assertThat(status(wire.answer())).isEqualTo(201);
-            assertThat(wire.answer()).startsWith("HTTP/1.1 400 ").containsIgnoringCase("connection: close");
+            assertThat(status(wire.readResponse())).isEqualTo(201);
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 400 ").containsIgnoringCase("connection: close");
             assertThat(wire.isClosedByServer()).isTrue();
         }
         assertThat(writes()).isEqualTo(2);
@@ -244,12 +244,12 @@ class PipeliningTest {
 
     @Test
     void requestsAfterConnectionCloseAreIgnored() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(put("last/1", "x") + put("last/2", "x", "Connection: close\r\n") + put("last/3", "x"));
             assertThat(writes()).isEqualTo(2);
             server.node.release();
-            assertThat(wire.answer()).contains("\"key\":\"last/1\"");
-            assertThat(wire.answer()).contains("\"key\":\"last/2\"").containsIgnoringCase("connection: close");
+            assertThat(wire.readResponse()).contains("\"key\":\"last/1\"");
+            assertThat(wire.readResponse()).contains("\"key\":\"last/2\"").containsIgnoringCase("connection: close");
             assertThat(wire.isClosedByServer()).isTrue();
         }
         assertThat(writes()).isEqualTo(2);
@@ -257,7 +257,7 @@ class PipeliningTest {
 
     @Test
     void clientDisconnectReleasesInFlightRequestsAndAlreadyProposedWritesStillApply() throws IOException {
-        try (Wire wire = wire()) {
+        try (RawConnection wire = wire()) {
             wire.send(
                     put("gone/1", "x") + put("gone/2", "x") + get("/v1/kv/gone/1") + "PUT /v1/kv/gone/3 HTTP/1.1\r\n");
             assertThat(writes()).isEqualTo(2);

@@ -21,8 +21,8 @@ class ProtocolTest {
     private static final TestServer server = new TestServer();
 
     private static String ask(String bytes) throws IOException {
-        try (Wire wire = new Wire(server.port)) {
-            return wire.send(bytes).answer();
+        try (RawConnection wire = new RawConnection(server.port)) {
+            return wire.send(bytes).readResponse();
         }
     }
 
@@ -49,10 +49,10 @@ class ProtocolTest {
 
     @Test
     void higherHttp1MinorVersionIsServedAsHttp11() throws IOException {
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             for (int i = 0; i < 2; i++) { // The connection stays.
                 assertThat(wire.send("GET /v1/limits HTTP/1.2\r\n" + HOST + "\r\n")
-                                .answer())
+                                .readResponse())
                         .startsWith("HTTP/1.1 200 ");
             }
         }
@@ -62,9 +62,9 @@ class ProtocolTest {
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/2.0", "HTTP/3.0", "HTTP/0.9"})
     void otherHttpMajorVersionGets505(String version) throws IOException {
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             assertThat(wire.send("GET /v1/limits " + version + "\r\n" + HOST + "\r\n")
-                            .answer())
+                            .readResponse())
                     .startsWith("HTTP/1.1 505 ")
                     .contains("\"code\":\"version_not_supported\"", version);
             assertThat(wire.isClosedByServer()).isTrue();
@@ -73,9 +73,9 @@ class ProtocolTest {
 
     @Test
     void http10ClientNeverGets100Continue() throws IOException {
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             wire.send("PUT /v1/kv/old HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx");
-            assertThat(wire.answer()).startsWith("HTTP/1.0 201 ");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.0 201 ");
         }
     }
 
@@ -84,8 +84,8 @@ class ProtocolTest {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         String expects = HOST + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n";
         for (String line : new String[] {"PUT /v1/kv/pipe", "POST /v1/cluster/members", "POST /v1/cluster/leader"}) {
-            try (Wire wire = new Wire(server.port)) {
-                String answer = wire.send(line + " HTTP/1.1\r\n" + expects).answer();
+            try (RawConnection wire = new RawConnection(server.port)) {
+                String answer = wire.send(line + " HTTP/1.1\r\n" + expects).readResponse();
                 assertThat(answer)
                         .startsWith("HTTP/1.1 307 ")
                         .containsIgnoringCase("location: " + TestServer.OTHER_URL + line.substring(line.indexOf('/')))
@@ -166,9 +166,9 @@ class ProtocolTest {
 
     @Test
     void quotedAndUnquotedIdempotencyKeysAreEquivalent() {
-        TestServer.Answer first = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "K \"1\"");
+        TestServer.Response first = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "K \"1\"");
         server.put("/v1/kv/quoted", "2");
-        TestServer.Answer retry = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "\"K \\\"1\\\"\"");
+        TestServer.Response retry = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "\"K \\\"1\\\"\"");
         assertThat(retry.json()).isEqualTo(first.json());
         assertThat(server.get("/v1/kv/quoted?raw").text()).isEqualTo("2");
         String longest = "k".repeat(128);

@@ -26,7 +26,7 @@ final class ResponseMemoryTest {
     private static final long RESPONSE_BYTES = 6 << 20;
 
     @RegisterExtension
-    static final TestServer server = TestServer.withoutRaftsLoop(
+    static final TestServer server = TestServer.withoutRaftLoop(
             new HttpConfig("127.0.0.1", 0, 100, 100, 8 << 20, 17 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT),
             1);
 
@@ -93,8 +93,8 @@ final class ResponseMemoryTest {
         }
         assertThat(List.of(stall("/v1/kv/a"), stall("/v1/kv/b"))).allMatch(status -> status.endsWith("200"));
 
-        TestServer.Answer read = server.get("/v1/kv/c");
-        TestServer.Answer write = server.put("/v1/kv/c?prev", "small", "Idempotency-Key", "swap");
+        TestServer.Response read = server.get("/v1/kv/c");
+        TestServer.Response write = server.put("/v1/kv/c?prev", "small", "Idempotency-Key", "swap");
         assertThat(read.status()).isEqualTo(429);
         assertThat(read.header("Retry-After")).isEqualTo("1");
         assertThat(read.text()).contains("responseBytes");

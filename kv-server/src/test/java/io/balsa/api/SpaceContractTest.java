@@ -3,7 +3,7 @@ package io.balsa.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
@@ -21,8 +21,8 @@ final class SpaceContractTest {
     @Test
     void exceededQuotaRejectsPutsWith507ButAllowsDeletes() {
         server.put("/v1/kv/space/a", "1");
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
-        Answer refused = server.put("/v1/kv/space/a", "2");
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        Response refused = server.put("/v1/kv/space/a", "2");
         assertThat(refused.status()).isEqualTo(507);
         JsonNode problem = refused.json();
         assertThat(problem.path("code").asText()).isEqualTo("space_quota");
@@ -37,17 +37,17 @@ final class SpaceContractTest {
         assertThat(server.delete("/v1/kv/space/a", "Idempotency-Key", "space-delete")
                         .status())
                 .isEqualTo(200);
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.DISK, 64, 3);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.DISK, 64, 3);
         assertThat(server.put("/v1/kv/space/a", "3").json().path("detail").asText())
                 .contains("has 3 bytes of free disk space");
-        server.shortage = null;
+        server.spaceAlarm = null;
         assertThat(server.put("/v1/kv/space/a", "4").status()).isEqualTo(201);
     }
 
     @Test
     void exceededQuotaRejectsOnlyThePutsOfABatch() {
         server.put("/v1/kv/space/b", "1");
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
         String batch = """
                 {"operations":[
                   {"op":"get","key":"space/b"},
@@ -66,7 +66,7 @@ final class SpaceContractTest {
 
     @Test
     void followerRedirectsWritesEvenWhenTheQuotaIsExceeded() {
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(server.put("/v1/kv/space/d", "1").status()).isEqualTo(307);
     }
@@ -74,7 +74,7 @@ final class SpaceContractTest {
     /** It would wait for the next leader, and that may be this server. */
     @Test
     void leaderlessServerRejectsWritesWith507WhenTheQuotaIsExceeded() {
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
         server.node.refuse(Refusal.NO_LEADER, null);
         assertThat(server.put("/v1/kv/more", "x").status()).isEqualTo(507);
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
@@ -83,10 +83,10 @@ final class SpaceContractTest {
 
     @Test
     void retriedIdempotentWriteGetsItsOriginalResultEvenAfterTheQuotaIsExceeded() {
-        Answer first = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        Response first = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
 
-        Answer retry = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
+        Response retry = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
         assertThat(retry.status()).isEqualTo(201);
         assertThat(retry.text()).isEqualTo(first.text());
         assertThat(server.put("/v1/kv/space/retried", "2", "Idempotency-Key", "retried")
@@ -97,7 +97,7 @@ final class SpaceContractTest {
     @Test
     void lockWithAValueIsGrantedOverTheStorageQuotaOnlyUpToALeaseCountLimit() {
         byte[] lock = TestServer.utf8("{\"ttl\":\"1h\",\"value\":\"10.0.0.7:80\"}");
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
         assertThat(server.send("POST", "/v1/locks/first", lock, "Idempotency-Key", "elect")
                         .status())
                 .isEqualTo(201);

@@ -77,16 +77,16 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     volatile Supplier<LeaderTransfer.Result> transfer = TestServer::noTarget;
 
     /** The result of probing a new member's address. */
-    volatile MemberProbe.Result found = new MemberProbe.Result.Found("d4");
+    volatile MemberProbe.Result probeResult = new MemberProbe.Result.Found("d4");
 
     volatile @Nullable NodeId transferTarget;
     /** The peer that has reported this server's removal, or null. */
     public volatile @Nullable NodeId removedBy;
 
-    public volatile @Nullable SpaceAlarm shortage;
+    public volatile @Nullable SpaceAlarm spaceAlarm;
     public volatile @Nullable String otherUrl = OTHER_URL;
     public final TestJournals journals = new TestJournals();
-    public final TestOthers others = new TestOthers(node);
+    public final FakePeers peers = new FakePeers(node);
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -108,7 +108,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     }
 
     /** Creates a server whose connections stay on the event loops that accepted them. */
-    static TestServer withoutRaftsLoop(HttpConfig config, int instances) {
+    static TestServer withoutRaftLoop(HttpConfig config, int instances) {
         return new TestServer(open(true, 2), null, config, instances);
     }
 
@@ -129,25 +129,25 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         Api service = new Api(
                 new ClusterView(
                         () -> "4f1d",
-                        new SpaceGuard(node, () -> shortage, Observer.NONE),
+                        new SpaceGuard(node, () -> spaceAlarm, Observer.NONE),
                         id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
                         () -> removedBy,
                         () -> vitals),
                 new LocalSettings("d1", false, () -> null),
                 new StoreView(
                                 () -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096, DiskUsage.UNKNOWN),
-                                () -> shortage)
+                                () -> spaceAlarm)
                         .withQuotaBytes(4L << 30)
                         .withMinFreeBytes(64L << 20),
                 (target, timeoutMillis, reply) -> {
                     transferTarget = target;
                     reply.accept(transfer.get());
                 },
-                (id, address, timeoutMillis, reply) -> reply.accept(found),
+                (id, address, timeoutMillis, reply) -> reply.accept(probeResult),
                 turnAgeMillis::get,
                 new StartupReplay(node.status()),
                 journals,
-                others,
+                peers,
                 metrics,
                 node.watches,
                 new TestBackups(),
@@ -191,14 +191,14 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     /** Clears the injected failures and scripted results, but keeps the stored data. */
     public void heal() {
         node.heal();
-        shortage = null;
+        spaceAlarm = null;
         turnAgeMillis.set(0);
         otherUrl = OTHER_URL;
         transfer = TestServer::noTarget;
-        found = new MemberProbe.Result.Found("d4");
+        probeResult = new MemberProbe.Result.Found("d4");
         transferTarget = null;
         journals.clear();
-        others.clear();
+        peers.clear();
     }
 
     @Override
@@ -217,7 +217,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
 
     /** An HTTP response, with header names in lower case. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    public record Answer(int status, Map<String, List<String>> headers, byte[] body) {
+    public record Response(int status, Map<String, List<String>> headers, byte[] body) {
         public String header(String name) {
             return String.join("|", headers.getOrDefault(name, List.of()));
         }
@@ -239,19 +239,19 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         }
     }
 
-    public Answer get(String target, String... headers) {
+    public Response get(String target, String... headers) {
         return send("GET", target, null, headers);
     }
 
-    public Answer put(String target, String value, String... headers) {
+    public Response put(String target, String value, String... headers) {
         return send("PUT", target, utf8(value), headers);
     }
 
-    public Answer delete(String target, String... headers) {
+    public Response delete(String target, String... headers) {
         return send("DELETE", target, null, headers);
     }
 
-    public Answer send(String method, String target, byte @Nullable [] body, String... headers) {
+    public Response send(String method, String target, byte @Nullable [] body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .timeout(Duration.ofSeconds(20))
                 .method(
@@ -276,8 +276,8 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         }
     }
 
-    private Answer checked(String method, String target, HttpResponse<byte[]> response) {
-        Answer result = new Answer(response.statusCode(), response.headers().map(), response.body());
+    private Response checked(String method, String target, HttpResponse<byte[]> response) {
+        Response result = new Response(response.statusCode(), response.headers().map(), response.body());
         document.check(method, template(target), result.status(), result.headers(), result.body());
         return result;
     }

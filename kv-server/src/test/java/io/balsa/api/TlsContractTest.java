@@ -91,8 +91,8 @@ final class TlsContractTest {
     }
 
     private static void assertServed(SocketFactory sockets, int port) throws IOException {
-        try (Wire wire = new Wire(sockets, port)) {
-            assertThat(wire.send(GET).answer()).startsWith("HTTP/1.1 200 ");
+        try (RawConnection wire = new RawConnection(sockets, port)) {
+            assertThat(wire.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
         }
     }
 
@@ -136,9 +136,9 @@ final class TlsContractTest {
     void plainHttpRequestGetsAHintToUseHttps() throws IOException {
         TlsPort tls = tls(false, false);
         int port = serve(tls);
-        try (Wire wire = new Wire(port)) {
+        try (RawConnection wire = new RawConnection(port)) {
             assertThat(wire.send("PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nx")
-                            .answer())
+                            .readResponse())
                     .startsWith("HTTP/1.1 400 ")
                     .contains("use https:// instead of http://", "\"outcome\":\"not_applied\"");
             assertThat(wire.isClosedByServer()).isTrue();
@@ -201,8 +201,8 @@ final class TlsContractTest {
     void stalledHandshakeTimesOut() throws IOException {
         int port = serve(tls(false, false));
         long start = System.nanoTime();
-        try (Wire silent = new Wire(port);
-                Wire slow = new Wire(port)) {
+        try (RawConnection silent = new RawConnection(port);
+                RawConnection slow = new RawConnection(port)) {
             slow.send(new byte[] {22, 3, 1, 2, 0, 1});
             assertThat(silent.isClosedByServer()).isTrue();
             assertThat(slow.isClosedByServer()).isTrue();
@@ -222,9 +222,9 @@ final class TlsContractTest {
         for (int i = 0; i < 4; i++) {
             String put = "PUT /v1/kv/renewal/" + i + " HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nx";
             clients.add(CompletableFuture.runAsync(() -> {
-                try (Wire wire = new Wire(client(null), port)) {
+                try (RawConnection wire = new RawConnection(client(null), port)) {
                     while (!done.get()) {
-                        assertThat(wire.send(put).answer()).startsWith("HTTP/1.1 20");
+                        assertThat(wire.send(put).readResponse()).startsWith("HTTP/1.1 20");
                         answers.incrementAndGet();
                     }
                 } catch (IOException lost) {

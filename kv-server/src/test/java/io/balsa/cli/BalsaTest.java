@@ -54,11 +54,11 @@ final class BalsaTest {
 
     @Test
     void etcdPortIsRecognizedWithoutRetrying() {
-        terminal.answer(404, "{\"error\":\"Not Found\",\"code\":5,\"message\":\"Not Found\"}");
+        terminal.respond(404, "{\"error\":\"Not Found\",\"code\":5,\"message\":\"Not Found\"}");
         assertThat(terminal.run("get", "k", "--timeout", "20s")).isEqualTo(4);
         assertThat(terminal.run("put", "k", "v")).isEqualTo(4);
         assertThat(terminal.err().lines()).hasSize(2).allMatch(line -> line.contains("this is an etcd port"));
-        assertThat(terminal.seen()).hasSize(2);
+        assertThat(terminal.requests()).hasSize(2);
         terminal.clear();
         assertThat(terminal.run("status")).isNotZero();
         assertThat(terminal.out() + terminal.err()).contains("this is an etcd port");
@@ -118,7 +118,7 @@ final class BalsaTest {
                     .startsWith("balsa: ")
                     .hasLineCount(1);
         }
-        assertThat(terminal.seen()).isEmpty();
+        assertThat(terminal.requests()).isEmpty();
     }
 
     @Test

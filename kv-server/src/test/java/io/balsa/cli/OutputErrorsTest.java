@@ -37,14 +37,14 @@ final class OutputErrorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"get k", "get k --raw", "get k -o json", "list --limit 3", "put k v", "get --help"})
     void lostOutputExitsWithSixAndNamesTheCause(String command) {
-        terminal.answer(200, "{" + ENTRY + "," + PAGE + ",\"revision\":57}");
+        terminal.respond(200, "{" + ENTRY + "," + PAGE + ",\"revision\":57}");
         assertThat(run(FULL_DISK, command)).isEqualTo(6);
         assertThat(err.toString(UTF_8)).isEqualTo("balsa: cannot write to standard output: No space left on device\n");
     }
 
     @Test
     void failedCommandKeepsItsExitCode() {
-        terminal.answer(200, "{\"deleted\":0,\"revision\":57}");
+        terminal.respond(200, "{\"deleted\":0,\"revision\":57}");
         assertThat(run(FULL_DISK, "del k -o json")).isEqualTo(1);
         assertThat(err.toString(UTF_8)).contains("cannot write to standard output");
     }
@@ -52,15 +52,15 @@ final class OutputErrorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"list", "list -o json", "del --prefix g --dry-run"})
     void closedPipeEndsAListingQuietly(String command) throws IOException {
-        terminal.answerOnce("{" + PAGE + "}");
-        terminal.answer(200, "{\"items\":[],\"more\":false}");
+        terminal.respondOnce("{" + PAGE + "}");
+        terminal.respond(200, "{\"items\":[],\"more\":false}");
         Pipe pipe = Pipe.open();
         pipe.source().close();
         try (OutputStream closed = Channels.newOutputStream(pipe.sink())) {
             assertThat(run(closed, command)).isZero();
         }
         assertThat(err.toString(UTF_8)).isEmpty();
-        assertThat(terminal.seen()).hasSize(1);
+        assertThat(terminal.requests()).hasSize(1);
     }
 
     private int run(OutputStream out, String command) {

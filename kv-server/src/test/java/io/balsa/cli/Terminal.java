@@ -29,7 +29,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     private volatile byte[] responseBody = new byte[0];
     private final Deque<Response> queuedResponses = new ConcurrentLinkedDeque<>();
 
-    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String typed = "";
@@ -56,30 +56,30 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Sets the default response to all further requests. */
-    public void answer(int newStatus, byte[] body) {
+    public void respond(int newStatus, byte[] body) {
         status = newStatus;
         responseBody = body;
     }
 
-    public void answer(int newStatus, String body) {
+    public void respond(int newStatus, String body) {
         status = newStatus;
         responseBody = body.getBytes(StandardCharsets.UTF_8);
     }
 
     public void problem(int newStatus, String code, String outcome) {
-        answer(
+        respond(
                 newStatus,
                 "{\"code\":\"" + code + "\",\"detail\":\"why\\nnot\",\"outcome\":\"" + outcome
                         + "\",\"retryable\":false,\"modRevision\":57}");
     }
 
     /** Queues a response body for one request. Queued responses are sent in order, before the default response. */
-    public void answerOnce(String body) {
-        answerOnce(0, body);
+    public void respondOnce(String body) {
+        respondOnce(0, body);
     }
 
     /** Queues a response for one request. Status 0 means the status of the default response. */
-    public void answerOnce(int onceStatus, String body) {
+    public void respondOnce(int onceStatus, String body) {
         queuedResponses.add(new Response(onceStatus, body));
     }
 
@@ -115,8 +115,8 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Returns the requests so far, each with its method, target, body and selected headers. */
-    public List<String> seen() {
-        return seen;
+    public List<String> requests() {
+        return requests;
     }
 
     public String out() {
@@ -150,7 +150,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
         if (exchange.getRequestHeaders().containsKey("Idempotency-Key")) {
             request.append(" Idempotency-Key");
         }
-        seen.add(request.toString());
+        requests.add(request.toString());
         Response once = queuedResponses.poll();
         byte[] bytes = once == null ? responseBody : once.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(once == null || once.status() == 0 ? status : once.status(), bytes.length);

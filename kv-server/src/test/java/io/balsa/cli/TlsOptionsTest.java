@@ -136,7 +136,7 @@ final class TlsOptionsTest {
         terminal.clear();
         assertThat(terminal.run("get", "k", "--key", file("none.pem"))).isEqualTo(2);
         assertThat(terminal.err()).contains("--key requires --cert");
-        assertThat(terminal.seen()).isEmpty();
+        assertThat(terminal.requests()).isEmpty();
     }
 
     @Test

@@ -29,10 +29,10 @@ final class ClusterExchanges {
         this.toLeaderless = toLeaderless;
     }
 
-    record Answers(List<Exchange> follower, List<Exchange> leaderless) {}
+    record Responses(List<Exchange> follower, List<Exchange> leaderless) {}
 
     /** Starts a new cluster of this build, and returns its responses. */
-    Answers of(Build build, Path work) throws IOException, InterruptedException {
+    Responses replayOn(Build build, Path work) throws IOException, InterruptedException {
         List<ServerProcess> servers = cluster(build, work);
         try {
             for (ServerProcess server : servers) {
@@ -45,10 +45,10 @@ final class ClusterExchanges {
             ServerProcess leader = servers.get(0);
             ServerProcess follower = servers.get(1);
             Build.await(leader.id() + " leads", () -> transferLeadership(leader, servers));
-            Exchange.repeat(List.of(Exchange.of("PUT /v1/kv/greeting", "hello")), leader);
+            Exchange.replay(List.of(Exchange.of("PUT /v1/kv/greeting", "hello")), leader);
             // This linearizable read ensures that the follower has the key before it loses its leader.
-            Exchange.repeat(List.of(Exchange.of("GET /v1/kv/greeting", "")), follower);
-            List<Exchange> followerResponses = Exchange.repeat(toFollower, follower);
+            Exchange.replay(List.of(Exchange.of("GET /v1/kv/greeting", "")), follower);
+            List<Exchange> followerResponses = Exchange.replay(toFollower, follower);
             for (ServerProcess server : servers) {
                 if (server != follower) {
                     server.kill();
@@ -59,7 +59,7 @@ final class ClusterExchanges {
                     () -> "null"
                             .equals(Objects.toString(
                                     http.status(follower.http()).get("leader"))));
-            return new Answers(followerResponses, Exchange.repeat(toLeaderless, follower));
+            return new Responses(followerResponses, Exchange.replay(toLeaderless, follower));
         } finally {
             for (ServerProcess server : servers) {
                 if (server.isAlive()) {
@@ -77,7 +77,7 @@ final class ClusterExchanges {
             throws IOException, InterruptedException {
         Exchange transfer = Exchange.of("POST /v1/cluster/leader", "{\"target\":\"" + wanted.id() + "\"}");
         for (ServerProcess server : servers) {
-            if (Exchange.repeat(List.of(transfer), server).get(0).status() == 200) {
+            if (Exchange.replay(List.of(transfer), server).get(0).status() == 200) {
                 return true;
             }
         }

@@ -40,12 +40,12 @@ public final class Compatibility {
 
     private static void record(Build released, Path work, Path folder) throws IOException, InterruptedException {
         Recorder recorder = new Recorder(released, Files.createDirectories(work));
-        recorder.exchanges(folder.resolve("exchanges.http"));
-        recorder.clusterExchanges(folder);
-        recorder.stopped(folder);
-        recorder.killed(folder);
+        recorder.recordExchanges(folder.resolve("exchanges.http"));
+        recorder.recordClusterExchanges(folder);
+        recorder.recordStopped(folder);
+        recorder.recordKilled(folder);
         if (!Releases.hasOnlyKeys(released.name())) {
-            recorder.backup(folder);
+            recorder.recordBackup(folder);
         }
     }
 

@@ -77,7 +77,7 @@ final class EtcdUsersCheck {
             throws IOException, InterruptedException {
         Build.await("the response contains " + text, () -> {
             Exchange response = request.sendTo(server);
-            boolean isExpected = response.answer().contains(text);
+            boolean isExpected = response.responseBody().contains(text);
             if (!isExpected && response.status() != 503) {
                 throw new AssertionError("unexpected response: " + response);
             }
@@ -91,9 +91,9 @@ final class EtcdUsersCheck {
         if (!Files.readString(log).contains("(exact key)")) {
             throw new AssertionError("the released command does not show the grant: " + Files.readString(log));
         }
-        String before = GET_ROLE.succeedAt(server).answer();
+        String before = GET_ROLE.succeedAt(server).responseBody();
         readAndSaveRole(jar, server.http());
-        String after = GET_ROLE.succeedAt(server).answer();
+        String after = GET_ROLE.succeedAt(server).responseBody();
         if (!after.equals(before) || !after.contains("\"key\":\"one\"")) {
             throw new AssertionError("the released client changed " + before + " into " + after);
         }

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * @param headers the request headers, as {@code Name: value}
  * @param status the response status, or 0 if the request has not been sent
  * @param responseHeaders the response headers that are listed in {@link #HEADERS}
- * @param answer the response body; for metrics, only their names
+ * @param responseBody the response body; for metrics, only their names
  */
 record Exchange(
         String requestLine,
@@ -45,7 +45,7 @@ record Exchange(
         String body,
         int status,
         Map<String, String> responseHeaders,
-        String answer) {
+        String responseBody) {
     /** The response headers that clients rely on, and that are therefore recorded. */
     private static final List<String> HEADERS = List.of(
             "Allow",
@@ -117,8 +117,8 @@ record Exchange(
         List<String> response = new ArrayList<>(List.of(String.valueOf(status)));
         responseHeaders.forEach((name, value) -> response.add(name + ": " + value));
         response.add("");
-        if (!answer.isEmpty()) {
-            response.addAll(List.of(answer.split("\n", -1)));
+        if (!responseBody.isEmpty()) {
+            response.addAll(List.of(responseBody.split("\n", -1)));
         }
         return marked(request, ">") + marked(response, "<");
     }
@@ -130,7 +130,7 @@ record Exchange(
     }
 
     /** Sends the requests to a server in order, and returns them with its responses. */
-    static List<Exchange> repeat(List<Exchange> exchanges, ServerProcess server)
+    static List<Exchange> replay(List<Exchange> exchanges, ServerProcess server)
             throws IOException, InterruptedException {
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -150,7 +150,7 @@ record Exchange(
     }
 
     Exchange sendTo(ServerProcess server) throws IOException, InterruptedException {
-        return repeat(List.of(this), server).get(0);
+        return replay(List.of(this), server).get(0);
     }
 
     /** Sends this request and requires a 2xx response. */
@@ -172,7 +172,7 @@ record Exchange(
 
     /** Returns a top-level field of the JSON response. */
     String field(String name) {
-        if (Json.read(answer) instanceof Map<?, ?> object && object.containsKey(name)) {
+        if (Json.read(responseBody) instanceof Map<?, ?> object && object.containsKey(name)) {
             return String.valueOf(object.get(name));
         }
         throw new AssertionError("no field '" + name + "' in " + this);
@@ -239,7 +239,7 @@ record Exchange(
     }
 
     private boolean hasJson() {
-        return responseHeaders.getOrDefault("Content-Type", "").contains("json") && !answer.isEmpty();
+        return responseHeaders.getOrDefault("Content-Type", "").contains("json") && !responseBody.isEmpty();
     }
 
     /** Returns the parts of this response that are the same in another run of the same build. */
@@ -251,8 +251,11 @@ record Exchange(
             }
         });
         String commonBody = hasJson()
-                ? Json.write(Json.common("", Json.read(answer), Json.read(other.answer)))
-                : answer.lines().filter(other.answer.lines().toList()::contains).collect(Collectors.joining("\n"));
+                ? Json.write(Json.common("", Json.read(responseBody), Json.read(other.responseBody)))
+                : responseBody
+                        .lines()
+                        .filter(other.responseBody.lines().toList()::contains)
+                        .collect(Collectors.joining("\n"));
         return new Exchange(requestLine, headers, body, status, commonHeaders, commonBody);
     }
 
@@ -260,7 +263,8 @@ record Exchange(
     List<String> missingIn(Exchange actual) {
         List<String> found = new ArrayList<>();
         if (status != actual.status) {
-            found.add(requestLine + ": the status was " + status + " and is " + actual.status + " " + actual.answer);
+            found.add(requestLine + ": the status was " + status + " and is " + actual.status + " "
+                    + actual.responseBody);
             return found;
         }
         responseHeaders.forEach((name, value) -> {
@@ -272,10 +276,10 @@ record Exchange(
             }
         });
         if (hasJson()) {
-            Json.compare("$", Json.read(answer), Json.read(actual.answer), found);
+            Json.compare("$", Json.read(responseBody), Json.read(actual.responseBody), found);
         } else {
-            TreeSet<String> missing = new TreeSet<>(answer.lines().toList());
-            missing.removeAll(actual.answer.lines().toList());
+            TreeSet<String> missing = new TreeSet<>(responseBody.lines().toList());
+            missing.removeAll(actual.responseBody.lines().toList());
             missing.forEach(line -> found.add("'" + line + "' is missing"));
         }
         found.replaceAll(difference -> requestLine + ": " + difference);

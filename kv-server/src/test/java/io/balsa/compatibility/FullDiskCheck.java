@@ -91,15 +91,15 @@ final class FullDiskCheck implements AutoCloseable {
     /** Sends bursts of large puts until one is rejected for lack of space. Returns the number of keys that may exist. */
     int flood(ServerProcess server) throws IOException, InterruptedException {
         String value = "x".repeat(1_000_000);
-        int rejections = http.refusals("space_quota");
+        int rejections = http.rejections("space_quota");
         keys = 0;
         Build.await("the disk is full", () -> {
             List<CompletableFuture<KvHttp.Outcome>> burst = Stream.generate(
-                            () -> http.putLater(server.http(), key(keys++), value))
+                            () -> http.putAsync(server.http(), key(keys++), value))
                     .limit(BURST_PUTS)
                     .toList();
             burst.forEach(CompletableFuture::join);
-            return http.refusals("space_quota") > rejections;
+            return http.rejections("space_quota") > rejections;
         });
         return keys;
     }
@@ -117,12 +117,12 @@ final class FullDiskCheck implements AutoCloseable {
 
     /** Retries a put while the server is busy. Returns false if it is rejected for lack of space. */
     private boolean put(ServerProcess server, String key, String value) throws IOException, InterruptedException {
-        int rejections = http.refusals("space_quota");
+        int rejections = http.rejections("space_quota");
         Build.await(
                 key + " is written or rejected",
                 () -> http.put(server.http(), key, value) == KvHttp.Outcome.APPLIED
-                        || http.refusals("space_quota") > rejections);
-        return http.refusals("space_quota") == rejections;
+                        || http.rejections("space_quota") > rejections);
+        return http.rejections("space_quota") == rejections;
     }
 
     void delete(ServerProcess server, int from, int to) throws IOException, InterruptedException {

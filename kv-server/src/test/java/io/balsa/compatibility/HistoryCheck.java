@@ -15,7 +15,7 @@ final class HistoryCheck {
     private HistoryCheck() {}
 
     /** Returns a violation if history can be turned on although a member runs a release without it. */
-    static List<String> isRefused(ServerProcess server) throws IOException, InterruptedException {
+    static List<String> checkEnableIsRejected(ServerProcess server) throws IOException, InterruptedException {
         return ENABLE.sendTo(server).status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
     }
 
@@ -31,7 +31,8 @@ final class HistoryCheck {
     }
 
     /** Returns a violation unless the released build rejects the server's backup because of its format. */
-    static List<String> backupIsRefused(ServerProcess server, Build released, Build current, Path work, int format)
+    static List<String> checkBackupIsRejected(
+            ServerProcess server, Build released, Build current, Path work, int format)
             throws IOException, InterruptedException {
         Path backup = backup(server, current, work);
         try {
@@ -44,7 +45,7 @@ final class HistoryCheck {
     }
 
     /** Stops the upgraded server, and returns a violation unless the released one rejects its state for this reason. */
-    static List<String> stateIsRefused(ServerProcess upgraded, ServerProcess released, Path log, String reason)
+    static List<String> checkStateIsRejected(ServerProcess upgraded, ServerProcess released, Path log, String reason)
             throws IOException, InterruptedException {
         upgraded.terminate();
         released.start();
@@ -62,7 +63,7 @@ final class HistoryCheck {
         List<String> violations = new ArrayList<>();
         for (ServerProcess server : servers) {
             String value = succeed(server, "GET " + KEY + "?raw&revision=" + revision, "", headers)
-                    .answer();
+                    .responseBody();
             if (!value.equals("before")) {
                 violations.add(server + " read '" + value + "' at revision " + revision);
             }
@@ -77,7 +78,7 @@ final class HistoryCheck {
         Build.await(request, () -> {
             Exchange response = send(server, request, body, headers);
             if (response.status() / 100 == 4) {
-                throw new AssertionError(request + " failed: " + response.answer());
+                throw new AssertionError(request + " failed: " + response.responseBody());
             }
             return response.status() / 100 == 2 && responses.add(response);
         });

@@ -66,7 +66,7 @@ final class LargeHistory {
         for (long from = written.firstKey(); from <= written.lastKey(); ) {
             Exchange poll =
                     HistoryCheck.succeed(server, "GET /v1/watch?prefix=" + PREFIX + "&wait=5s&from=" + from, "");
-            Map<?, ?> body = (Map<?, ?>) Objects.requireNonNull(Json.read(poll.answer()));
+            Map<?, ?> body = (Map<?, ?>) Objects.requireNonNull(Json.read(poll.responseBody()));
             for (Object event : (List<?>) Objects.requireNonNull(body.get("events"))) {
                 Map<?, ?> fields = (Map<?, ?>) event;
                 replayed.put(

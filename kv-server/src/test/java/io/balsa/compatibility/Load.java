@@ -1,9 +1,9 @@
 package io.balsa.compatibility;
 
 import io.balsa.process.KvHttp;
-import io.balsa.process.KvHttp.Answer;
 import io.balsa.process.KvHttp.Item;
 import io.balsa.process.KvHttp.Outcome;
+import io.balsa.process.KvHttp.Response;
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -40,7 +40,7 @@ final class Load implements AutoCloseable {
     private long gapNanos;
     private volatile boolean stopped;
 
-    private record Read(String key, CompletableFuture<Answer> response) {}
+    private record Read(String key, CompletableFuture<Response> response) {}
 
     private Load(List<URI> servers) {
         this.servers = servers;
@@ -109,7 +109,7 @@ final class Load implements AutoCloseable {
     }
 
     private void check(URI server, Read read) {
-        Answer response;
+        Response response;
         try {
             response = read.response().join();
         } catch (CompletionException noResponse) {
@@ -143,7 +143,7 @@ final class Load implements AutoCloseable {
     /** Returns the violations in earlier reads and in the server's current data. Call it after {@link #stop}. */
     List<String> violations(ServerProcess server) throws IOException, InterruptedException {
         List<String> found = new ArrayList<>(violations);
-        Map<String, Item> content = http.all(server.http(), PREFIX, "linearizable");
+        Map<String, Item> content = http.listAll(server.http(), PREFIX, "linearizable");
         outcomes.forEach((key, outcome) -> {
             Item item = content.get(key);
             if (item == null ? outcome == Outcome.APPLIED : outcome == Outcome.NOT_APPLIED) {

@@ -25,7 +25,7 @@ final class Recorder {
     }
 
     /** Sends the requests in {@code file}, and rewrites the file with the responses. */
-    void exchanges(Path file) throws IOException, InterruptedException {
+    void recordExchanges(Path file) throws IOException, InterruptedException {
         List<Exchange> requests = Exchange.read(file);
         Exchange.write(common(responsesOfNewServer(requests, "a"), responsesOfNewServer(requests, "b")), file);
     }
@@ -44,18 +44,20 @@ final class Recorder {
     }
 
     /** Records the responses of a follower, with and without a leader. */
-    void clusterExchanges(Path folder) throws IOException, InterruptedException {
+    void recordClusterExchanges(Path folder) throws IOException, InterruptedException {
         ClusterExchanges requests = new ClusterExchanges(
                 Exchange.read(folder.resolve(ClusterExchanges.FOLLOWER)),
                 Exchange.read(folder.resolve(ClusterExchanges.LEADERLESS)));
-        ClusterExchanges.Answers one = requests.of(released, Files.createDirectories(work.resolve("cluster-a")));
-        ClusterExchanges.Answers other = requests.of(released, Files.createDirectories(work.resolve("cluster-b")));
+        ClusterExchanges.Responses one =
+                requests.replayOn(released, Files.createDirectories(work.resolve("cluster-a")));
+        ClusterExchanges.Responses other =
+                requests.replayOn(released, Files.createDirectories(work.resolve("cluster-b")));
         Exchange.write(common(one.follower(), other.follower()), folder.resolve(ClusterExchanges.FOLLOWER));
         Exchange.write(common(one.leaderless(), other.leaderless()), folder.resolve(ClusterExchanges.LEADERLESS));
     }
 
     /** Records the data directory of a server that was shut down cleanly after writes and two membership changes. */
-    void stopped(Path folder) throws IOException, InterruptedException {
+    void recordStopped(Path folder) throws IOException, InterruptedException {
         Path data = work.resolve("stopped");
         CoordinationData coordination = new CoordinationData(released);
         ServerProcess server =
@@ -78,7 +80,7 @@ final class Recorder {
     }
 
     /** Records the data directory of a server that joined from a snapshot, became the only member and was killed. */
-    void killed(Path folder) throws IOException, InterruptedException {
+    void recordKilled(Path folder) throws IOException, InterruptedException {
         CoordinationData coordination = new CoordinationData(released);
         ServerProcess first = released.server(
                 "n1", work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
@@ -105,7 +107,7 @@ final class Recorder {
     }
 
     /** Records a backup, and the responses of a server that the same release restored from it. */
-    void backup(Path folder) throws IOException, InterruptedException {
+    void recordBackup(Path folder) throws IOException, InterruptedException {
         CoordinationData coordination = new CoordinationData(released);
         ServerProcess server =
                 released.server("n1", work.resolve("source"), work.resolve("source.log"), coordination.withEtcdPort());
@@ -144,8 +146,8 @@ final class Recorder {
         Build.await("n2 is added", () -> status(leader, "POST /v1/cluster/members", member) == 201);
         Build.await("n2 is a voter", () -> {
             Exchange cluster = send(leader, "GET /v1/cluster", "");
-            return cluster.answer().contains("\"failureTolerance\":0")
-                    && !cluster.answer().contains("\"learner\"");
+            return cluster.responseBody().contains("\"failureTolerance\":0")
+                    && !cluster.responseBody().contains("\"learner\"");
         });
         return joining;
     }
@@ -207,7 +209,9 @@ final class Recorder {
 
     /** Returns the address of the only member. A copy started with another one would change the membership. */
     private static String raftAddress(ServerProcess server) throws IOException, InterruptedException {
-        return send(server, "GET /v1/cluster", "").answer().replaceFirst("(?s).*\"raftAddress\":\"([^\"]+).*", "$1");
+        return send(server, "GET /v1/cluster", "")
+                .responseBody()
+                .replaceFirst("(?s).*\"raftAddress\":\"([^\"]+).*", "$1");
     }
 
     /** Packs the data directory, and records the responses that the released build serves from it. */
@@ -245,7 +249,7 @@ final class Recorder {
             throws IOException, InterruptedException {
         Build.start(server);
         try {
-            return Exchange.repeat(requests, server);
+            return Exchange.replay(requests, server);
         } finally {
             server.terminate();
         }

@@ -97,7 +97,7 @@ final class ReleasedDataTest {
         Build.start(server);
         List<String> missing = new ArrayList<>();
         try {
-            List<Exchange> answers = Exchange.repeat(questions, server);
+            List<Exchange> answers = Exchange.replay(questions, server);
             for (int i = 0; i < questions.size(); i++) {
                 missing.addAll(questions.get(i).missingIn(answers.get(i)));
             }

@@ -52,7 +52,7 @@ final class ReleasedExchangesTest {
         Build.start(server);
         List<String> missing;
         try {
-            missing = missing(recorded, Exchange.repeat(recorded, server));
+            missing = missing(recorded, Exchange.replay(recorded, server));
         } finally {
             server.terminate();
         }
@@ -69,8 +69,8 @@ final class ReleasedExchangesTest {
             follower.addAll(Exchange.read(Releases.folder(commit).resolve(ClusterExchanges.FOLLOWER)));
             leaderless.addAll(Exchange.read(Releases.folder(commit).resolve(ClusterExchanges.LEADERLESS)));
         }
-        ClusterExchanges.Answers answers =
-                new ClusterExchanges(follower, leaderless).of(new Build("today", ServerProcess.java()), work);
+        ClusterExchanges.Responses answers =
+                new ClusterExchanges(follower, leaderless).replayOn(new Build("today", ServerProcess.java()), work);
         assertThat(missing(follower, answers.follower())).isEmpty();
         assertThat(missing(leaderless, answers.leaderless())).isEmpty();
     }

@@ -100,7 +100,7 @@ final class RollingUpgrade implements AutoCloseable {
                     new Step("n3", current, false));
             for (Step step : steps) {
                 if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
-                    violations.addAll(HistoryCheck.isRefused(server(current, "n1")));
+                    violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
                 }
                 long gap = replace(step.id(), step.build(), step.isWiped(), load);
                 if (gap > baselineGap + GAP_TOLERANCE_MILLIS) {
@@ -165,7 +165,7 @@ final class RollingUpgrade implements AutoCloseable {
 
     private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
         running.put("n1", server(released, "n1"));
-        return HistoryCheck.stateIsRefused(
+        return HistoryCheck.checkStateIsRejected(
                 server(current, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
     }
 
@@ -174,7 +174,8 @@ final class RollingUpgrade implements AutoCloseable {
         List<String> violations = new ArrayList<>();
         if (!Releases.hasOnlyKeys(released.name())) {
             int format = history == null ? 2 : 3;
-            violations.addAll(HistoryCheck.backupIsRefused(server(current, "n1"), released, current, work, format));
+            violations.addAll(
+                    HistoryCheck.checkBackupIsRejected(server(current, "n1"), released, current, work, format));
         }
         if (history != null) {
             violations.addAll(checkStateIsRejected("was written in format 4"));
@@ -243,7 +244,7 @@ final class RollingUpgrade implements AutoCloseable {
         });
         List<Exchange> request = List.of(Exchange.of("GET /v1/cluster", ""));
         Build.await("all are voters", () -> {
-            String cluster = Exchange.repeat(request, server).get(0).answer();
+            String cluster = Exchange.replay(request, server).get(0).responseBody();
             return cluster.contains("\"failureTolerance\":1") && !cluster.contains("\"learner\"");
         });
     }

@@ -183,7 +183,7 @@ final class Cluster implements AutoCloseable {
             String before = awaitConvergence(targets);
             Map<ServerProcess, Map<String, Item>> contents = new LinkedHashMap<>();
             for (ServerProcess server : targets) {
-                contents.put(server, kv.all(server.http(), History.PREFIX, "stale"));
+                contents.put(server, kv.listAll(server.http(), History.PREFIX, "stale"));
             }
             // A write that timed out may still commit while the servers are being read.
             if (before.equals(awaitConvergence(targets))) {
@@ -235,7 +235,7 @@ final class Cluster implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
             if (each.getKey().isAlive()) {
-                each.getKey().killSoon();
+                each.getKey().killAsync();
             }
         }
         for (Map.Entry<ServerProcess, LoopDisk> each : disks.entrySet()) {

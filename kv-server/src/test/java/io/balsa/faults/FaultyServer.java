@@ -26,7 +26,7 @@ final class FaultyServer {
     FaultyServer(Trial trial, ServerProcess server) throws IOException {
         this.trial = trial;
         this.server = server;
-        this.rejectedBefore = trial.cluster().kv().refusals("space_quota");
+        this.rejectedBefore = trial.cluster().kv().rejections("space_quota");
         this.loggedBefore = trial.cluster().log(server).length();
     }
 
@@ -56,7 +56,7 @@ final class FaultyServer {
             trial.history().violation("fault ignored: " + server + " serves as if its disk had not failed");
         } else if (server.isAlive()) {
             trial.count(
-                    trial.cluster().kv().refusals("space_quota") > rejectedBefore
+                    trial.cluster().kv().rejections("space_quota") > rejectedBefore
                             ? "disk faults: writes rejected with space_quota"
                             : "disk faults: the server stopped appending");
         } else {
@@ -69,7 +69,7 @@ final class FaultyServer {
     }
 
     private boolean rejectsWrites() {
-        return trial.cluster().kv().refusals("space_quota") > rejectedBefore || isLogStalled();
+        return trial.cluster().kv().rejections("space_quota") > rejectedBefore || isLogStalled();
     }
 
     /** Returns whether the server's log has not grown for a while, although another server's has. */

@@ -51,7 +51,7 @@ final class FullDisk implements Scenario {
         Cluster.await("a key to delete", () -> cluster.kv().put(leader.http(), deleted, "x") == Outcome.APPLIED);
         trial.load(VALUE_BYTES);
         FaultyServer faulty = new FaultyServer(trial, victim);
-        int rejectedBefore = cluster.kv().refusals("space_quota");
+        int rejectedBefore = cluster.kv().rejections("space_quota");
         cluster.disk(victim).fill();
         boolean nothingLeft = number % 2 == 1 && !trial.isControl();
         if (nothingLeft) {
@@ -66,7 +66,7 @@ final class FullDisk implements Scenario {
         if (!trial.isControl()) {
             Cluster.await(
                     victim + " is full, and writes are rejected",
-                    () -> !victim.isAlive() || cluster.kv().refusals("space_quota") > rejectedBefore);
+                    () -> !victim.isAlive() || cluster.kv().rejections("space_quota") > rejectedBefore);
             Cluster.await(
                     "a delete on a full disk",
                     () -> !victim.isAlive() || cluster.kv().delete(leader.http(), deleted) == Outcome.APPLIED);

@@ -2,8 +2,8 @@ package io.balsa.faults;
 
 import io.balsa.faults.History.Register;
 import io.balsa.process.KvHttp;
-import io.balsa.process.KvHttp.Answer;
 import io.balsa.process.KvHttp.Outcome;
+import io.balsa.process.KvHttp.Response;
 import io.balsa.process.ServerProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ final class Load implements AutoCloseable {
         });
     }
 
-    private static boolean isAbsent(Answer response) {
+    private static boolean isAbsent(Response response) {
         return response.status() == 404
                 && "key_not_found".equals(response.fields().get("code"));
     }

@@ -39,7 +39,7 @@ final class PowerCutOfAll implements Scenario {
         }
         trial.load().awaitAcknowledged(isLarge ? LARGE_WRITES : 100);
         LoopDisk.cutPower(cluster.disks());
-        cluster.servers().forEach(ServerProcess::killSoon);
+        cluster.servers().forEach(ServerProcess::killAsync);
         cluster.servers().forEach(ServerProcess::awaitExit);
         for (LoopDisk disk : cluster.disks()) {
             disk.restorePower();

@@ -42,7 +42,7 @@ final class PowerCutOfOne implements Scenario {
         ServerProcess leader = cluster.awaitLeader();
         trial.injectAndMeasure(cluster.othersThan(leader), () -> {
             LoopDisk.cutPower(List.of(cluster.disk(leader)));
-            leader.killSoon();
+            leader.killAsync();
         });
         leader.awaitExit();
         cluster.disk(leader).restorePower();
@@ -64,8 +64,8 @@ final class PowerCutOfOne implements Scenario {
         ServerProcess victim = cutLeader ? leader : followers.get(1);
         ServerProcess killed = cutLeader ? followers.get(1) : leader;
         LoopDisk.cutPower(List.of(cluster.disk(victim)));
-        victim.killSoon();
-        killed.killSoon();
+        victim.killAsync();
+        killed.killAsync();
         victim.awaitExit();
         killed.awaitExit();
         cluster.disk(victim).restorePower();

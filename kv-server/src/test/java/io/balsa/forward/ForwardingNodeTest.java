@@ -191,9 +191,9 @@ final class ForwardingNodeTest {
         write(20, SMALL);
         link.state = PeerLink.State.SINGLE_WRITES;
         ticks(1);
-        assertThat(link.questions).hasSize(SingleWrites.PER_FOLLOWER_MAX);
-        while (!link.questions.isEmpty()) {
-            link.questions.remove(0).run();
+        assertThat(link.pendingRequests).hasSize(SingleWrites.PER_FOLLOWER_MAX);
+        while (!link.pendingRequests.isEmpty()) {
+            link.pendingRequests.remove(0).run();
         }
         assertThat(results).hasSize(20).containsOnly(APPLIED);
         assertThat(link.requestFrames).isZero();

@@ -16,7 +16,7 @@ public final class TestLink implements PeerLink {
     int requestFrames;
     int resultFrames;
     /** Unbatched requests for the test to run. Each blocks until the leader has responded. */
-    final List<Runnable> questions = new ArrayList<>();
+    final List<Runnable> pendingRequests = new ArrayList<>();
 
     private final @Nullable Node leader;
     private final @Nullable ForwardedRequests requests;
@@ -61,6 +61,6 @@ public final class TestLink implements PeerLink {
 
     @Override
     public void ask(byte[] request, long timeoutMillis, Consumer<byte @Nullable []> reply) {
-        questions.add(() -> reply.accept(new SingleWrites().serve(Objects.requireNonNull(leader), request)));
+        pendingRequests.add(() -> reply.accept(new SingleWrites().serve(Objects.requireNonNull(leader), request)));
     }
 }

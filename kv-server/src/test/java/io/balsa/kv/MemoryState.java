@@ -61,7 +61,7 @@ public final class MemoryState implements State {
     }
 
     /** Returns a corrupt state that combines the last checkpoint's records with the current applied index. */
-    public MemoryState crashWithIndexApart() {
+    public MemoryState crashWithIndexAhead() {
         return new MemoryState(new TreeMap<>(durableMap), lastApplied, durableMap, lastApplied);
     }
 

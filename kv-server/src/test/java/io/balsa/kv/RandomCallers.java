@@ -32,8 +32,8 @@ public final class RandomCallers {
     private Command request(long revision) {
         Command next = switch (random.nextInt(6)) {
             case 0 -> retried;
-            case 1 -> commands.aboutLeases(revision);
-            case 2 -> commands.crowding(revision);
+            case 1 -> commands.leaseCommand(revision);
+            case 2 -> commands.nearLeaseLimits(revision);
             default -> commands.next(revision);
         };
         retried = next instanceof Command.Idempotent ? next : retried;

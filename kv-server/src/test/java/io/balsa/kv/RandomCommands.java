@@ -42,7 +42,7 @@ public final class RandomCommands {
     }
 
     /** Returns a command on a small set of keys and leases, so that low {@code StateLimits} are reached. */
-    public Command crowding(long revision) {
+    public Command nearLeaseLimits(long revision) {
         long lease = lease(revision);
         Command put = new Command.Put(Key.of("n" + random.nextInt(6)), value(), Precondition.NONE, false);
         List<TxnOperation> operations = new ArrayList<>();
@@ -55,13 +55,13 @@ public final class RandomCommands {
             case 0 -> new Command.WithLease(0, ttl(), put);
             case 1 -> new Command.WithLease(lease, 0, put);
             case 2 -> new Command.Txn(List.of(), operations, List.of());
-            default -> aboutLeases(revision);
+            default -> leaseCommand(revision);
         };
     }
 
     private Command plain(long revision) {
         return switch (random.nextInt(8)) {
-            case 0 -> aboutLeases(revision);
+            case 0 -> leaseCommand(revision);
             case 1 -> {
                 long fence = lease(revision);
                 Command guarded = random.nextInt(4) == 0 ? new LeaseCommand.Revoke(fence) : keyCommand(revision);
@@ -77,7 +77,7 @@ public final class RandomCommands {
         };
     }
 
-    Command aboutLeases(long revision) {
+    Command leaseCommand(long revision) {
         return switch (random.nextInt(8)) {
             case 0 -> new LeaseCommand.Grant(ttl());
             case 1 -> new LeaseCommand.KeepAlive(lease(revision), random.nextInt(3) * 500L);

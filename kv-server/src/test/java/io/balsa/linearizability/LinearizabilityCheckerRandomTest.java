@@ -123,7 +123,7 @@ class LinearizabilityCheckerRandomTest {
             } else {
                 operations.set(damaged, WrongRevisions.in(operations.get(damaged), random));
             }
-            boolean some = EveryOrder.isLinearizable(operations);
+            boolean some = BruteForceChecker.isLinearizable(operations);
             assertThat(LinearizabilityChecker.check(operations, LinearizabilityChecker.CONFIGURATIONS_MAX))
                     .as("round %d: %s", round, operations)
                     .isInstanceOf(

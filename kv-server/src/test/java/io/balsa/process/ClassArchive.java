@@ -110,7 +110,7 @@ final class ClassArchive {
                     .until(() -> !server.isAlive() || kv.isReady(server.http()));
             assertThat(server.isAlive()).as("%s is running", server).isTrue();
             kv.put(server.http(), "key", "value");
-            kv.all(server.http(), "key", "linearizable");
+            kv.listAll(server.http(), "key", "linearizable");
             kv.read(server.http(), "/metrics");
         } finally {
             server.terminate();

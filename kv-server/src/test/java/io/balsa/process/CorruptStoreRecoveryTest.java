@@ -169,7 +169,7 @@ final class CorruptStoreRecoveryTest {
                         if (flipBehind(state(cluster, leader), "a-value-of-its-own-") == 0) {
                             return false; // Not in a checkpoint yet.
                         }
-                        KvHttp.Answer answer;
+                        KvHttp.Response answer;
                         try {
                             answer = cluster.kv().read(leader.http(), "/v1/kv/sick?consistency=stale");
                         } catch (IOException noAnswer) {

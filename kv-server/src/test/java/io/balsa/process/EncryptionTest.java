@@ -194,7 +194,7 @@ final class EncryptionTest {
 
     private void verify(int i) throws IOException, InterruptedException {
         Map<String, String> lost = new TreeMap<>(acknowledged);
-        kv.all(url(i), "load/", "linearizable").forEach((key, item) -> lost.remove(key, item.value()));
+        kv.listAll(url(i), "load/", "linearizable").forEach((key, item) -> lost.remove(key, item.value()));
         assertThat(lost).as("acknowledged, and not at n%d", i + 1).isEmpty();
     }
 }

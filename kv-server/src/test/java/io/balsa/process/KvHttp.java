@@ -37,7 +37,7 @@ public final class KvHttp {
     private final HttpClient client;
 
     /** The number of failed writes by error code. */
-    private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
+    private final Map<String, Integer> rejections = new ConcurrentHashMap<>();
 
     public KvHttp() {
         this(null);
@@ -62,7 +62,7 @@ public final class KvHttp {
 
     public record Item(String value, long version, long modRevision) {}
 
-    public record Answer(int status, String body) {
+    public record Response(int status, String body) {
         public Map<String, String> fields() {
             try {
                 return KvHttp.fields(body);
@@ -91,12 +91,12 @@ public final class KvHttp {
     }
 
     /** Runs {@link #create} asynchronously. */
-    CompletableFuture<Outcome> createLater(URI server, String key, String value) {
+    CompletableFuture<Outcome> createAsync(URI server, String key, String value) {
         return CompletableFuture.supplyAsync(() -> create(server, key, value));
     }
 
     /** Runs {@link #put} asynchronously. */
-    public CompletableFuture<Outcome> putLater(URI server, String key, String value) {
+    public CompletableFuture<Outcome> putAsync(URI server, String key, String value) {
         HttpRequest request = request(server, "/v1/kv/" + key)
                 .PUT(HttpRequest.BodyPublishers.ofString(value))
                 .build();
@@ -123,12 +123,12 @@ public final class KvHttp {
     }
 
     private Outcome outcome(HttpRequest request, HttpResponse<String> response) {
-        Answer result = new Answer(response.statusCode(), response.body());
+        Response result = new Response(response.statusCode(), response.body());
         if (result.status() == 200 || result.status() == 201) {
             return Outcome.APPLIED;
         }
         Map<String, String> fields = result.fields();
-        refusals.merge(String.valueOf(fields.get("code")), 1, Integer::sum);
+        rejections.merge(String.valueOf(fields.get("code")), 1, Integer::sum);
         String outcome = fields.get("outcome");
         if ("not_applied".equals(outcome)) {
             if (result.status() == 412) {
@@ -143,23 +143,23 @@ public final class KvHttp {
     }
 
     /** Returns the number of writes that have failed with this error code. */
-    public int refusals(String code) {
-        return refusals.getOrDefault(code, 0);
+    public int rejections(String code) {
+        return rejections.getOrDefault(code, 0);
     }
 
     /** Reads a key asynchronously. The future fails with an {@link IOException} if there is no response. */
-    public CompletableFuture<Answer> get(URI server, String key, String consistency) {
+    public CompletableFuture<Response> get(URI server, String key, String consistency) {
         HttpRequest request =
                 request(server, "/v1/kv/" + key + "?consistency=" + consistency).build();
         return sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .thenApply(response -> new Answer(response.statusCode(), response.body()));
+                .thenApply(response -> new Response(response.statusCode(), response.body()));
     }
 
     /**
      * Requests a lease read, and returns the consistency used: {@code lease}, {@code linearizable}, or empty if
      * rejected.
      */
-    String leaseReadIs(URI server, String key) throws IOException, InterruptedException {
+    String leaseReadConsistency(URI server, String key) throws IOException, InterruptedException {
         HttpRequest request =
                 request(server, "/v1/kv/" + key + "?consistency=lease").build();
         return send(request, HttpResponse.BodyHandlers.discarding())
@@ -169,23 +169,23 @@ public final class KvHttp {
     }
 
     /** Sends a GET request to any path. */
-    public Answer read(URI server, String path) throws IOException, InterruptedException {
+    public Response read(URI server, String path) throws IOException, InterruptedException {
         return execute(request(server, path).build());
     }
 
-    Answer post(URI server, String path, String body) throws IOException, InterruptedException {
+    Response post(URI server, String path, String body) throws IOException, InterruptedException {
         return execute(request(server, path)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build());
     }
 
-    private Answer execute(HttpRequest request) throws IOException, InterruptedException {
+    private Response execute(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> response = send(request, HttpResponse.BodyHandlers.ofString());
-        return new Answer(response.statusCode(), response.body());
+        return new Response(response.statusCode(), response.body());
     }
 
     /** Lists all keys with this prefix, following pagination. */
-    public Map<String, Item> all(URI server, String prefix, String consistency)
+    public Map<String, Item> listAll(URI server, String prefix, String consistency)
             throws IOException, InterruptedException {
         Map<String, Item> items = new TreeMap<>();
         String cursor = null;

@@ -25,7 +25,7 @@ final class LeaderKillTest {
                 writers.awaitApplied(100);
                 ServerProcess leader = cluster.awaitLeader();
                 writers.mark();
-                leader.killSoon();
+                leader.killAsync();
                 gaps.add(writers.awaitFirstAppliedSinceMark());
                 leader.awaitExit();
                 leader.start();

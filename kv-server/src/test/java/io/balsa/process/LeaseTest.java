@@ -32,17 +32,17 @@ final class LeaseTest {
                 paused.pause();
                 ServerProcess successor = cluster.awaitLeader(cluster.othersThan(paused));
                 assertThat(kv.put(successor.http(), "lease", "new-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
-                List<CompletableFuture<KvHttp.Answer>> byLease = new ArrayList<>();
-                List<CompletableFuture<KvHttp.Answer>> stale = new ArrayList<>();
+                List<CompletableFuture<KvHttp.Response>> byLease = new ArrayList<>();
+                List<CompletableFuture<KvHttp.Response>> stale = new ArrayList<>();
                 for (int i = 0; i < READS; i++) {
                     byLease.add(kv.get(paused.http(), "lease", "lease"));
                     stale.add(kv.get(paused.http(), "lease", "stale"));
                 }
                 paused.resume();
-                for (CompletableFuture<KvHttp.Answer> read : byLease) {
+                for (CompletableFuture<KvHttp.Response> read : byLease) {
                     PauseTest.isNewOrRefused(read, "new-" + round);
                 }
-                for (CompletableFuture<KvHttp.Answer> read : stale) {
+                for (CompletableFuture<KvHttp.Response> read : stale) {
                     oldValues += ("old-" + round).equals(read.get().fields().get("value")) ? 1 : 0;
                 }
                 cluster.awaitReady(paused);
@@ -62,7 +62,7 @@ final class LeaseTest {
             assertThat(kv.put(first.http(), "lease", "x")).isEqualTo(KvHttp.Outcome.APPLIED);
             awaitLease(kv, first);
             for (ServerProcess follower : cluster.othersThan(first)) {
-                assertThat(kv.leaseReadIs(follower.http(), "lease")).isEqualTo("linearizable");
+                assertThat(kv.leaseReadConsistency(follower.http(), "lease")).isEqualTo("linearizable");
             }
             kv.post(first.http(), "/v1/cluster/leader", "{}");
             ServerProcess second = cluster.awaitLeader(cluster.othersThan(first));
@@ -80,7 +80,7 @@ final class LeaseTest {
             KvHttp kv = cluster.kv();
             ServerProcess leader = cluster.awaitLeader();
             assertThat(kv.put(leader.http(), "lease", "x")).isEqualTo(KvHttp.Outcome.APPLIED);
-            assertThat(kv.leaseReadIs(leader.http(), "lease")).isEqualTo("linearizable");
+            assertThat(kv.leaseReadConsistency(leader.http(), "lease")).isEqualTo("linearizable");
             assertThat(kv.status(leader.http()))
                     .containsEntry("readLeases", "false")
                     .containsEntry("holdsLease", "false");
@@ -98,7 +98,8 @@ final class LeaseTest {
 
     private static Optional<ServerProcess> leaseHolder(ProcessCluster cluster) throws Exception {
         ServerProcess leader = cluster.awaitLeader();
-        boolean holds = cluster.kv().leaseReadIs(leader.http(), "lease").equals("lease");
+        boolean holds =
+                cluster.kv().leaseReadConsistency(leader.http(), "lease").equals("lease");
         return holds ? Optional.of(leader) : Optional.empty();
     }
 
@@ -106,6 +107,6 @@ final class LeaseTest {
         await(leader + " serves by lease")
                 .atMost(LEASE_MAX)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> kv.leaseReadIs(leader.http(), "lease").equals("lease"));
+                .until(() -> kv.leaseReadConsistency(leader.http(), "lease").equals("lease"));
     }
 }

@@ -33,7 +33,7 @@ final class LocaleTest {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", VARIABLES + script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true);
-        ServerProcess.giveBalsa(builder, tools);
+        ServerProcess.addBalsaToPath(builder, tools);
         builder.environment().put("LC_ALL", "C");
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -78,7 +78,7 @@ final class LockCommandTest {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("output").toFile()));
         builder.environment().put("BALSA_ENDPOINTS", endpoints());
-        ServerProcess.giveBalsa(builder, directory);
+        ServerProcess.addBalsaToPath(builder, directory);
         Process process = builder.start();
         started.add(process);
         return process;

@@ -73,7 +73,7 @@ final class MigrationGuideTest {
                 ProcessBuilder shell = new ProcessBuilder("sh", "-c", command.replace("http://127.0.0.1:8081", server))
                         .redirectErrorStream(true);
                 shell.environment().put("BALSA_ENDPOINTS", server);
-                ServerProcess.giveBalsa(shell, directory);
+                ServerProcess.addBalsaToPath(shell, directory);
                 Process process = shell.start();
                 String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 assertThat(process.waitFor()).as(command + ": " + said).isZero();

@@ -32,15 +32,15 @@ final class PartitionTest {
                 assertThat(kv.put(old.http(), "part", "old-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
                 cluster.isolate(old);
                 // At once, while it still believes that it leads; and again when it cannot any more.
-                CompletableFuture<KvHttp.Outcome> minority = kv.createLater(old.http(), "minority/" + round, "x");
+                CompletableFuture<KvHttp.Outcome> minority = kv.createAsync(old.http(), "minority/" + round, "x");
                 ServerProcess successor = cluster.awaitLeader(cluster.othersThan(old));
                 assertThat(kv.put(successor.http(), "part", "new-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
-                CompletableFuture<KvHttp.Outcome> late = kv.createLater(old.http(), "minority/late-" + round, "x");
-                List<CompletableFuture<KvHttp.Answer>> reads = new ArrayList<>();
+                CompletableFuture<KvHttp.Outcome> late = kv.createAsync(old.http(), "minority/late-" + round, "x");
+                List<CompletableFuture<KvHttp.Response>> reads = new ArrayList<>();
                 for (int i = 0; i < READS; i++) {
                     reads.add(kv.get(old.http(), "part", "linearizable"));
                 }
-                for (CompletableFuture<KvHttp.Answer> read : reads) {
+                for (CompletableFuture<KvHttp.Response> read : reads) {
                     PauseTest.isNewOrRefused(read, "new-" + round);
                 }
                 assertThat(minority.get()).as("a write without a majority").isNotEqualTo(KvHttp.Outcome.APPLIED);
@@ -54,7 +54,7 @@ final class PartitionTest {
                                 .fields())
                         .containsEntry("value", "new-" + round);
             }
-            Map<String, KvHttp.Item> minority = kv.all(cluster.server("n1").http(), "minority/", "linearizable");
+            Map<String, KvHttp.Item> minority = kv.listAll(cluster.server("n1").http(), "minority/", "linearizable");
             assertThat(minority)
                     .as("what an isolated leader appended alone is gone")
                     .isEmpty();

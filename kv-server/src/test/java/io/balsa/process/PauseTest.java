@@ -31,12 +31,12 @@ final class PauseTest {
                 paused.pause();
                 ServerProcess successor = cluster.awaitLeader(cluster.othersThan(paused));
                 assertThat(kv.put(successor.http(), "pause", "new-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
-                List<CompletableFuture<KvHttp.Answer>> reads = new ArrayList<>();
+                List<CompletableFuture<KvHttp.Response>> reads = new ArrayList<>();
                 for (int i = 0; i < READS; i++) {
                     reads.add(kv.get(paused.http(), "pause", "linearizable"));
                 }
                 paused.resume();
-                for (CompletableFuture<KvHttp.Answer> read : reads) {
+                for (CompletableFuture<KvHttp.Response> read : reads) {
                     refused += isNewOrRefused(read, "new-" + round) ? 0 : 1;
                 }
                 cluster.awaitReady(paused);
@@ -46,8 +46,9 @@ final class PauseTest {
     }
 
     /** True: the new value; false: an error. An old value fails the test. */
-    static boolean isNewOrRefused(CompletableFuture<KvHttp.Answer> read, String expected) throws InterruptedException {
-        KvHttp.Answer answer;
+    static boolean isNewOrRefused(CompletableFuture<KvHttp.Response> read, String expected)
+            throws InterruptedException {
+        KvHttp.Response answer;
         try {
             answer = read.get();
         } catch (ExecutionException noAnswer) {

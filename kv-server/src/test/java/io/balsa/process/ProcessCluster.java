@@ -314,7 +314,7 @@ final class ProcessCluster implements AutoCloseable {
     private void killAll() {
         for (ServerProcess server : servers.values()) {
             if (server.isAlive()) {
-                server.killSoon();
+                server.killAsync();
             }
         }
     }

@@ -39,7 +39,7 @@ final class ReadmeTest {
             String server = cluster.awaitLeader().http().toString();
             ProcessBuilder shell = new ProcessBuilder("sh", "-c", example("sh").replace("deploy/local/", "exec "));
             shell.environment().put("BALSA_ENDPOINTS", server);
-            ServerProcess.giveBalsa(shell, directory);
+            ServerProcess.addBalsaToPath(shell, directory);
             Process command = start(shell, "shell.log");
             long first = awaitToken(command, "shell.log");
 

@@ -16,7 +16,7 @@ final class RestartAllTest {
                 Writers writers = Writers.start(cluster, 3)) {
             for (int round = 0; round < ROUNDS; round++) {
                 writers.awaitApplied(300);
-                cluster.servers().forEach(ServerProcess::killSoon);
+                cluster.servers().forEach(ServerProcess::killAsync);
                 cluster.servers().forEach(ServerProcess::awaitExit);
                 cluster.startAll();
             }

@@ -209,7 +209,7 @@ final class RunServerTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        ServerProcess.giveBalsa(shell, directory);
+        ServerProcess.addBalsaToPath(shell, directory);
         Process pasted = shell.start();
         try {
             await("it serves").atMost(SERVES_MAX).until(() -> {

@@ -64,7 +64,7 @@ public final class ServerProcess {
      * Writes a {@code balsa} launcher for the classes under test into {@code directory}, and adds that to the shell's
      * PATH.
      */
-    static void giveBalsa(ProcessBuilder shell, Path directory) throws IOException {
+    static void addBalsaToPath(ProcessBuilder shell, Path directory) throws IOException {
         Path script = directory.resolve("balsa");
         Files.writeString(script, "#!/bin/sh\nexec '" + String.join("' '", java()) + "' \"$@\"\n");
         if (!script.toFile().setExecutable(true)) {
@@ -133,7 +133,7 @@ public final class ServerProcess {
     }
 
     /** Sends SIGKILL without waiting. */
-    public void killSoon() {
+    public void killAsync() {
         running().destroyForcibly();
     }
 

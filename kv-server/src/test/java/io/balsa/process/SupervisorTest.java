@@ -90,7 +90,7 @@ final class SupervisorTest {
                 .redirectOutput(directory.resolve("output").toFile());
         builder.environment().put("BALSA_ENDPOINTS", endpoint);
         builder.environment().put("JOB", lock + " --timeout 60s");
-        ServerProcess.giveBalsa(builder, directory);
+        ServerProcess.addBalsaToPath(builder, directory);
         Process process = builder.start();
         started.add(process);
         return process;

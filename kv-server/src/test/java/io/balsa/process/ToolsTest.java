@@ -38,14 +38,14 @@ final class ToolsTest {
     static Path directory;
 
     @SuppressWarnings("NullAway.Init") // Set below.
-    private static SpreadCluster cluster;
+    private static MultiHostCluster cluster;
 
     @SuppressWarnings("NullAway.Init") // Set below.
     private static BalsaClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new SpreadCluster(directory, null).awaitReady();
+        cluster = new MultiHostCluster(directory, null).awaitReady();
         client = BalsaClient.connect(cluster.endpoints().split(",", -1));
     }
 
@@ -223,7 +223,7 @@ final class ToolsTest {
     void verifyDetectsServersThatServeReadsWithoutAQuorum() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");
-        try (SpreadCluster planted = new SpreadCluster(own, PlantedBug.LOCAL_READS).awaitReady()) {
+        try (MultiHostCluster planted = new MultiHostCluster(own, PlantedBug.LOCAL_READS).awaitReady()) {
             List<String> arguments = List.of(
                     "--endpoints",
                     planted.endpoints(),

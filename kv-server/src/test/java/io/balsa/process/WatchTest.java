@@ -168,7 +168,7 @@ final class WatchTest {
                         assertThat(client.place).as(client.getName()).isEqualTo(revision);
                     }));
             Map<String, KvHttp.Item> all =
-                    cluster.kv().all(cluster.awaitLeader().http(), "w/", "linearizable");
+                    cluster.kv().listAll(cluster.awaitLeader().http(), "w/", "linearizable");
             Map<String, Long> versions = new TreeMap<>();
             all.forEach((key, item) -> versions.put(key, item.version()));
             clients.forEach(client -> client.stopped = true);

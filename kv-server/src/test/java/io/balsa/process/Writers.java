@@ -159,7 +159,7 @@ final class Writers implements AutoCloseable {
         cluster.awaitSameRevision();
         Map<String, KvHttp.Item> content = null;
         for (ServerProcess server : cluster.servers()) {
-            Map<String, KvHttp.Item> own = kv.all(server.http(), PREFIX, "stale");
+            Map<String, KvHttp.Item> own = kv.listAll(server.http(), PREFIX, "stale");
             if (content == null) {
                 content = own;
                 verify(content);

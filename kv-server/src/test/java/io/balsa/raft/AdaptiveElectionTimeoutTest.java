@@ -10,7 +10,7 @@ final class AdaptiveElectionTimeoutTest {
     private static final int SECOND = 100;
     private static final int MINUTE = 60 * SECOND;
 
-    private final AdaptiveElectionTimeout patience = new AdaptiveElectionTimeout(TestCluster.PATIENT);
+    private final AdaptiveElectionTimeout patience = new AdaptiveElectionTimeout(TestCluster.ADAPTIVE_TIMEOUTS);
     private long term = 1;
 
     /** The leader speaks every five ticks. */
@@ -118,8 +118,8 @@ final class AdaptiveElectionTimeoutTest {
     /** A pledge lasts as long as the shortest timeout that is configured: who waited less would wait for its end, with all others. */
     @Test
     void timeoutDoesNotAdaptWhenReadLeasesAreEnabled() {
-        AdaptiveElectionTimeout pledged =
-                new AdaptiveElectionTimeout(TestCluster.PATIENT.with(new ReadLeaseConfig(500_000_000, 0, 10)));
+        AdaptiveElectionTimeout pledged = new AdaptiveElectionTimeout(
+                TestCluster.ADAPTIVE_TIMEOUTS.with(new ReadLeaseConfig(500_000_000, 0, 10)));
         pledged.heardFromLeader(1);
         for (int tick = 1; tick <= 10 * SECOND; tick++) {
             pledged.tick();

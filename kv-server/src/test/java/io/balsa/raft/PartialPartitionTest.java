@@ -13,7 +13,7 @@ class PartialPartitionTest {
     @EnumSource
     void threeServersElectALeaderInEveryOneWayPartitionThatAllowsOne(Logs logs) {
         // Of three pairs, each works both ways in 1 of 4 graphs: 64 - 27 graphs have one that does; three old leaders.
-        assertThat(PartialPartitions.checkAllOfThree(logs)).isEqualTo(3 * (64 - 27));
+        assertThat(PartialPartitions.checkAllThreeServerGraphs(logs)).isEqualTo(3 * (64 - 27));
     }
 
     @ParameterizedTest
@@ -22,6 +22,7 @@ class PartialPartitionTest {
     void fiveServersElectALeaderInSampledPartitionsThatAllowOne(Logs logs) {
         long seed = Long.getLong("balsa.seed", 5);
         System.out.println("PartialPartitionTest: -Dbalsa.seed=" + seed);
-        assertThat(PartialPartitions.checkSomeOfFive(2_000, seed, logs)).isGreaterThan(700);
+        assertThat(PartialPartitions.checkRandomFiveServerGraphs(2_000, seed, logs))
+                .isGreaterThan(700);
     }
 }

@@ -104,7 +104,7 @@ public final class PartialPartitions {
     }
 
     /** Checks all 64 graphs with each initial leader, and returns the number of cases that required a leader. */
-    static int checkAllOfThree(Logs logs) {
+    static int checkAllThreeServerGraphs(Logs logs) {
         int checked = 0;
         for (int links = 0; links < 64; links++) {
             long graph = 0;
@@ -125,10 +125,10 @@ public final class PartialPartitions {
 
     /** Checks both cluster sizes. The planted-bug tests call this by reflection. */
     public static int check(int samples) {
-        return checkAllOfThree(Logs.EQUAL) + checkSomeOfFive(samples, 1, Logs.EQUAL);
+        return checkAllThreeServerGraphs(Logs.EQUAL) + checkRandomFiveServerGraphs(samples, 1, Logs.EQUAL);
     }
 
-    static int checkSomeOfFive(int samples, long seed, Logs logs) {
+    static int checkRandomFiveServerGraphs(int samples, long seed, Logs logs) {
         SplittableRandom random = new SplittableRandom(seed);
         int checked = 0;
         for (int sample = 0; sample < samples; sample++) {

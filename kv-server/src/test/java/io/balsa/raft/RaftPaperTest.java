@@ -194,7 +194,7 @@ class RaftPaperTest {
     @DisplayName("§5.3 a follower takes no entry whose predecessor it lacks, and replaces what conflicts")
     void appendEntriesIsRejectedUnlessThePreviousEntryMatches() {
         TestCluster cluster = new TestCluster(3);
-        cluster.haveHistory(1, 2, 1, 1, 2);
+        cluster.setHistory(1, 2, 1, 1, 2);
         cluster.step(2, 1, new Message.AppendEntries(3, new EntryId(4, 3), List.of(entry(5, 3)), 0, 0));
         cluster.step(2, 1, new Message.AppendEntries(3, new EntryId(3, 3), List.of(entry(4, 3)), 0, 0));
         assertThat(TestCluster.terms(cluster.server(1).disk)).containsExactly(1L, 1L, 2L);
@@ -217,7 +217,7 @@ class RaftPaperTest {
     @DisplayName("§5.3 a follower commits no further than it has verified, whatever the leader has committed")
     void followerCommitsOnlyEntriesKnownToMatchTheLeader() {
         TestCluster cluster = new TestCluster(3);
-        cluster.haveHistory(1, 2, 1, 2, 2);
+        cluster.setHistory(1, 2, 1, 2, 2);
         cluster.step(2, 1, new Message.AppendEntries(3, new EntryId(1, 1), List.of(), 3, 0));
         assertThat(cluster.raft(1).commitIndex()).isEqualTo(1);
         assertThat(sentTo(cluster, 2)).containsExactly(new Message.AppendEntriesReply(3, true, 1, 0, EMPTY, 0));
@@ -237,7 +237,7 @@ class RaftPaperTest {
         };
         TestCluster cluster = new TestCluster(7);
         for (int i = 0; i < logs.length; i++) {
-            cluster.haveHistory(i + 1, 7, logs[i]);
+            cluster.setHistory(i + 1, 7, logs[i]);
         }
         cluster.elect(1); // By a, b, e, f and itself; c and d hold more than it does.
         assertThat(cluster.raft(1).currentTerm()).isEqualTo(8);
@@ -268,7 +268,7 @@ class RaftPaperTest {
         TestCluster cluster = new TestCluster(3);
         long[] terms = new long[ownIndex];
         Arrays.fill(terms, ownTerm);
-        cluster.haveHistory(1, 4, terms);
+        cluster.setHistory(1, 4, terms);
         cluster.step(2, 1, new Message.PreVote(5, new EntryId(index, term)));
         cluster.step(2, 1, new Message.RequestVote(5, new EntryId(index, term), false));
         assertThat(sentTo(cluster, 2))
@@ -282,11 +282,11 @@ class RaftPaperTest {
         TestCluster cluster = new TestCluster(5);
         // (a) Server 1 leads term 2, and its entry reaches server 2 alone. (b) Server 5 leads term 3 by the votes of 3
         // and 4, and writes an entry of its own. (c) Server 1 comes back as the leader of term 4.
-        cluster.haveHistory(1, 3, 1, 2);
-        cluster.haveHistory(2, 3, 1, 2);
-        cluster.haveHistory(3, 3, 1);
-        cluster.haveHistory(4, 3, 1);
-        cluster.haveHistory(5, 3, 1, 3);
+        cluster.setHistory(1, 3, 1, 2);
+        cluster.setHistory(2, 3, 1, 2);
+        cluster.setHistory(3, 3, 1);
+        cluster.setHistory(4, 3, 1);
+        cluster.setHistory(5, 3, 1, 3);
         cluster.crash(5);
         cluster.tick(1, ELECTION_TICKS);
         for (int voter = 2; voter <= 3; voter++) {

@@ -69,7 +69,7 @@ public final class RaftScript implements TestCluster.Watcher {
                         number(words, words.length > 2 && words[2].matches("\\d+") ? 2 : 1),
                         config(words),
                         this,
-                        TestCluster.InOrder::new);
+                        TestCluster.StaggeredTimeouts::new);
             case "add" -> {
                 Member.Role role = List.of(words).contains("joining") ? Member.Role.JOINING : Member.Role.LEARNER;
                 change(words, new MembershipChange.Add(TestCluster.learner(number(words, 2), role)));
@@ -122,7 +122,7 @@ public final class RaftScript implements TestCluster.Watcher {
     private static RaftConfig config(String... words) {
         return switch (words[words.length - 1]) {
             case "leases" -> TestCluster.WITH_LEASES;
-            case "patient" -> TestCluster.PATIENT;
+            case "patient" -> TestCluster.ADAPTIVE_TIMEOUTS;
             default -> TestCluster.CONFIG;
         };
     }
@@ -142,7 +142,7 @@ public final class RaftScript implements TestCluster.Watcher {
         for (int i = 0; i < terms.length; i++) {
             terms[i] = number(words, i + 3);
         }
-        cluster.haveHistory(number(words, 1), number(words, 2), terms);
+        cluster.setHistory(number(words, 1), number(words, 2), terms);
     }
 
     private void transfer(String... words) {

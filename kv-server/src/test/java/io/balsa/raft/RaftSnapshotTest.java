@@ -40,7 +40,7 @@ class RaftSnapshotTest {
     @Test
     @DisplayName("§7 a snapshot that conflicts with the log takes the place of all of it, term included")
     void aSnapshotReplacesALogThatConflicts() {
-        cluster.haveHistory(1, 5, 1, 4, 4, 4, 5);
+        cluster.setHistory(1, 5, 1, 4, 4, 4, 5);
         cluster.step(2, 1, chunk(1, new EntryId(4, 6), 0, false));
         assertThat(answers()).containsExactly(stored(1, 4));
         assertThat(cluster.raft(1).lastLog()).isEqualTo(new EntryId(5, 5));
@@ -56,7 +56,7 @@ class RaftSnapshotTest {
     @Test
     @DisplayName("§7 a server that has the snapshot's last entry keeps what follows it, and says that it has it")
     void matchingEntriesAfterTheSnapshotAreKept() {
-        cluster.haveHistory(1, 5, 1, 4, 4, 4, 5);
+        cluster.setHistory(1, 5, 1, 4, 4, 4, 5);
         cluster.step(2, 1, chunk(1, new EntryId(3, 4), 0, false));
         assertThat(answers()).containsExactly(has(1, 0, 3));
         assertThat(cluster.raft(1).lastLog()).isEqualTo(new EntryId(5, 5));
@@ -69,7 +69,7 @@ class RaftSnapshotTest {
     @Test
     @DisplayName("a snapshot from before commitIndex is answered, and never installed")
     void outdatedSnapshotIsAcknowledgedButNotInstalled() {
-        cluster.haveHistory(1, 5, 1, 4, 4, 4, 5);
+        cluster.setHistory(1, 5, 1, 4, 4, 4, 5);
         cluster.step(2, 1, new Message.AppendEntries(TERM, new EntryId(5, 5), List.of(), 5, 0));
         answers();
         cluster.step(2, 1, chunk(1, new EntryId(4, 4), 0, true));

@@ -43,7 +43,7 @@ class StateComparisonTest {
     @Test
     void onlyTheDivergedFollowerIsDetectedAtTheNextEntry() {
         lead();
-        cluster.server(3).wrongBy = 7;
+        cluster.server(3).hashError = 7;
         cluster.propose(1, "y");
         cluster.run(A_FEW_HEARTBEATS);
         assertThat(own(3)).isEqualTo(new Divergence(3, Map.of(new NodeId(3), 100L), 93L));
@@ -59,7 +59,7 @@ class StateComparisonTest {
     @Test
     void followerDoesNotDeclareItselfDivergedBeforeTheLeaderKnows() {
         lead();
-        cluster.server(3).wrongBy = 7;
+        cluster.server(3).hashError = 7;
         cluster.cut(3, 1);
         cluster.propose(1, "y");
         cluster.run(A_FEW_HEARTBEATS);
@@ -76,7 +76,7 @@ class StateComparisonTest {
     @Test
     void divergedLeaderDetectsItsOwnDivergence() {
         lead();
-        cluster.server(1).wrongBy = 7;
+        cluster.server(1).hashError = 7;
         cluster.propose(1, "y");
         cluster.run(A_FEW_HEARTBEATS);
         assertThat(own(1)).isEqualTo(new Divergence(3, Map.of(new NodeId(1), 100L), 93L));
@@ -88,7 +88,7 @@ class StateComparisonTest {
     void divergenceOfARestartedServerIsDetectedWithoutNewWrites() {
         lead();
         cluster.crash(3);
-        cluster.server(3).wrongBy = 7;
+        cluster.server(3).hashError = 7;
         cluster.restart(3);
         cluster.run(A_FEW_HEARTBEATS);
         assertThat(own(3)).isNotNull();
@@ -100,7 +100,7 @@ class StateComparisonTest {
     void leaderSendsNoSnapshotWhileAFollowerReportsADifferentStateHash() {
         lead();
         cluster.isolate(3);
-        cluster.server(1).wrongBy = 7;
+        cluster.server(1).hashError = 7;
         lackWhatTheLeaderNoLongerHas();
         assertThat(cluster.raft(3).lastLog().index()).isEqualTo(2);
         assertThat(own(2)).isNull();
@@ -119,11 +119,11 @@ class StateComparisonTest {
     void snapshotsResumeWhenAMajorityAgreesOnTheStateAgain() {
         lead();
         cluster.isolate(3);
-        cluster.server(2).wrongBy = 7;
+        cluster.server(2).hashError = 7;
         cluster.propose(1, "y");
         cluster.run(A_FEW_HEARTBEATS);
         assertThat(found(1)).last().extracting(Divergence::majorityHash).isNull();
-        cluster.server(2).wrongBy = 0;
+        cluster.server(2).hashError = 0;
         cluster.propose(1, "z");
         cluster.run(A_FEW_HEARTBEATS + 10 * TestCluster.CONFIG.electionTicksMax()); // After a while it asks again.
         cluster.compact(1, 4);
@@ -141,8 +141,8 @@ class StateComparisonTest {
         five.run(A_FEW_HEARTBEATS);
         five.isolate(4);
         five.isolate(5);
-        five.server(2).wrongBy = 7;
-        five.server(3).wrongBy = 7;
+        five.server(2).hashError = 7;
+        five.server(3).hashError = 7;
         five.propose(1, "y");
         five.run(A_FEW_HEARTBEATS);
         five.compact(1, 3);
@@ -152,8 +152,8 @@ class StateComparisonTest {
                 .as("it may be the leader that is wrong")
                 .isEqualTo(EntryId.NONE);
 
-        five.server(2).wrongBy = 0;
-        five.server(3).wrongBy = 0;
+        five.server(2).hashError = 0;
+        five.server(3).hashError = 0;
         five.wipe(2, "second");
         five.wipe(3, "second");
         five.run(10 * TestCluster.CONFIG.electionTicksMax());
@@ -174,8 +174,8 @@ class StateComparisonTest {
     @Test
     void threeDifferentStateHashesReportDivergenceWithoutBlamingAServer() {
         lead();
-        cluster.server(2).wrongBy = 7;
-        cluster.server(3).wrongBy = 8;
+        cluster.server(2).hashError = 7;
+        cluster.server(3).hashError = 8;
         cluster.propose(1, "y");
         cluster.run(A_FEW_HEARTBEATS);
         for (int server = 1; server <= 3; server++) {
@@ -192,7 +192,7 @@ class StateComparisonTest {
     void twoServersThatDifferRaiseAnAlarmWithoutBlamingEither() {
         TestCluster two = new TestCluster(2);
         two.elect(1);
-        two.server(2).wrongBy = 7;
+        two.server(2).hashError = 7;
         two.propose(1, "y");
         two.run(A_FEW_HEARTBEATS);
         assertThat(two.raft(1).digests().ownDivergence()).isNull();
@@ -209,13 +209,13 @@ class StateComparisonTest {
 
     @Test
     void learnerStateHashIsComparedButDoesNotCountTowardsTheMajority() {
-        TestCluster four =
-                new TestCluster(3, 4, TestCluster.CONFIG, new TestCluster.Watcher() {}, TestCluster.InOrder::new);
+        TestCluster four = new TestCluster(
+                3, 4, TestCluster.CONFIG, new TestCluster.Watcher() {}, TestCluster.StaggeredTimeouts::new);
         four.elect(1);
         four.change(1, new MembershipChange.Add(TestCluster.learner(4, Member.Role.LEARNER)), 0);
         four.run(A_FEW_HEARTBEATS);
-        four.server(3).wrongBy = 7;
-        four.server(4).wrongBy = 7;
+        four.server(3).hashError = 7;
+        four.server(4).hashError = 7;
         four.cut(2, 1);
         four.propose(1, "y");
         four.run(A_FEW_HEARTBEATS);
@@ -235,7 +235,7 @@ class StateComparisonTest {
     @Test
     void delayedOrDuplicateMajorityHashDoesNotMarkAHealthyServerAsDiverged() {
         lead();
-        cluster.server(3).wrongBy = 7;
+        cluster.server(3).hashError = 7;
         cluster.propose(1, "y");
         for (int i = 0; i < A_FEW_HEARTBEATS; i++) {
             cluster.tick(1, 1);
@@ -248,7 +248,7 @@ class StateComparisonTest {
                 .extracting(Envelope::message)
                 .anyMatch(message -> message instanceof Message.AppendEntries append
                         && append.majorityDigest().index() == 3);
-        cluster.server(3).wrongBy = 0;
+        cluster.server(3).hashError = 0;
         cluster.wipe(3, "wiped");
         cluster.run(A_FEW_HEARTBEATS);
         cluster.deliver(verdicts);

@@ -19,7 +19,7 @@ final class TestCluster {
     static final RaftConfig CONFIG = RaftConfig.ofTicks(10, 20, 3);
 
     /** Adapts the election timeout to the observed heartbeats, like the production default. */
-    static final RaftConfig PATIENT = RaftConfig.ofTicks(15, 50, 100, 5);
+    static final RaftConfig ADAPTIVE_TIMEOUTS = RaftConfig.ofTicks(15, 50, 100, 5);
 
     static final long TICK_NANOS = 10_000_000;
 
@@ -40,7 +40,7 @@ final class TestCluster {
         long clockNanos;
 
         /** Added to the state hash. A non-zero value simulates divergence. */
-        long wrongBy;
+        long hashError;
 
         Raft raft;
         boolean down;
@@ -53,7 +53,7 @@ final class TestCluster {
     }
 
     /** Gives server 1 the shortest election timeout, and each further server one more tick. */
-    record InOrder(int id) implements RandomGenerator {
+    record StaggeredTimeouts(int id) implements RandomGenerator {
         @Override
         public long nextLong() {
             return id;
@@ -99,7 +99,7 @@ final class TestCluster {
     }
 
     TestCluster(int size, RaftConfig config) {
-        this(size, config, NO_WATCHER, InOrder::new);
+        this(size, config, NO_WATCHER, StaggeredTimeouts::new);
     }
 
     /** @param random creates each server's generator for election timeouts */
@@ -166,7 +166,7 @@ final class TestCluster {
     }
 
     /** Sets a server's initial term, and a log with one entry for each of the {@code terms}. */
-    void haveHistory(int id, long currentTerm, long... terms) {
+    void setHistory(int id, long currentTerm, long... terms) {
         Server server = server(id);
         List<LogEntry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
@@ -288,21 +288,21 @@ final class TestCluster {
 
     /** Returns the fake state hash at a log index. */
     private static long hash(Server server, long index) {
-        return 31 * index + server.wrongBy;
+        return 31 * index + server.hashError;
     }
 
     // The snapshot at index 7 is the text "all up to 7", sent in chunks of four bytes.
 
     /** Compacts a server's log up to and including this index. */
     void compact(int id, long index) {
-        server(id).disk.cutThrough(index);
+        server(id).disk.compactThrough(index);
     }
 
     private void install(Server server, Ready.@Nullable Snapshot snapshot) {
         if (snapshot != null) {
             server.disk.reset(snapshot.lastIncluded());
             server.appliedIndex = snapshot.lastIncluded().index();
-            server.wrongBy = 0;
+            server.hashError = 0;
             server.raft.digests().replaced(server.appliedIndex, hash(server, server.appliedIndex));
             watcher.installed(server.id, snapshot.lastIncluded());
         }

@@ -28,7 +28,7 @@ final class TestLog implements StoredLog {
         return List.copyOf(log);
     }
 
-    void cutThrough(long index) {
+    void compactThrough(long index) {
         lastCompacted = log.get(offsetOf(index)).id();
         log.removeIf(entry -> entry.index() <= index);
     }

@@ -8,7 +8,7 @@ import io.balsa.kv.machine.StateHash;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.testkit.LocalNode;
-import io.balsa.transport.Strangers;
+import io.balsa.transport.InvalidPeerTraffic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -59,8 +59,8 @@ final class RejectedRequestsTest {
         long seed = RandomInputs.seed();
         System.out.println("RejectedRequestsTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
-        RefusedRequests requests = new RefusedRequests(random);
-        Strangers strangers = new Strangers(SELF, "home", random);
+        InvalidRequests requests = new InvalidRequests(random);
+        InvalidPeerTraffic strangers = new InvalidPeerTraffic(SELF, "home", random);
         try (node) {
             node.start("--cluster-id=home");
             node.awaitReady();

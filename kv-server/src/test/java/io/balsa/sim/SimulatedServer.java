@@ -295,7 +295,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         if (running == null) {
             return false;
         }
-        MemoryState inconsistent = running.state.memory().crashWithIndexApart();
+        MemoryState inconsistent = running.state.memory().crashWithIndexAhead();
         boolean membershipMissing = disk.membershipsAfter(running.state.durableIndex()).stream()
                 .anyMatch(index -> index <= running.state.lastApplied());
         if (membershipMissing || StateHash.of(inconsistent) == StateHash.of(running.state)) {

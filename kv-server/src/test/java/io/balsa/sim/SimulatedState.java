@@ -79,7 +79,7 @@ final class SimulatedState implements State {
             isDroppingWrite = toleratesLoss.getAsBoolean();
             isLossPending = isDroppingWrite;
         }
-        return isDroppingWrite && (Reference.isRevision(key) || Reference.isOfKeys(key));
+        return isDroppingWrite && (Reference.isRevision(key) || Reference.isUserKey(key));
     }
 
     @Override

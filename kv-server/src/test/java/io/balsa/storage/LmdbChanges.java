@@ -217,7 +217,7 @@ final class LmdbChanges implements AutoCloseable {
     }
 
     /** Checks the equivalent of a copy made during writes, which has old meta pages and newer data pages. */
-    void checkACopyMadeMeanwhile(int transactions) throws IOException {
+    void checkConcurrentCopy(int transactions) throws IOException {
         Path file = directory.resolve("data.mdb");
         if (reader != null) {
             reader.close();

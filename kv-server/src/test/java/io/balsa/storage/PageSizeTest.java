@@ -43,7 +43,7 @@ final class PageSizeTest {
     @ValueSource(ints = {16 << 10, 64 << 10})
     @Tag("slow")
     void storeIsReadableAfterARestartAndWithAnotherPageSize(int systemPageBytes) throws Exception {
-        OtherPages pages = new OtherPages(parent);
+        PageSizeOverride pages = new PageSizeOverride(parent);
         Path theirs = parent.resolve("theirs");
         assertUsed(pages, systemPageBytes, theirs, 1);
         assertUsed(pages, systemPageBytes, theirs, 2);
@@ -60,7 +60,8 @@ final class PageSizeTest {
         assertThat(pageBytes(ours.resolve("state"))).isEqualTo(LmdbPage.BYTES);
     }
 
-    private static void assertUsed(OtherPages pages, int systemPageBytes, Path directory, int round) throws Exception {
+    private static void assertUsed(PageSizeOverride pages, int systemPageBytes, Path directory, int round)
+            throws Exception {
         assertThat(pages.run(systemPageBytes, Use.class, List.of(directory.toString(), round + "")))
                 .containsExactly("used");
     }

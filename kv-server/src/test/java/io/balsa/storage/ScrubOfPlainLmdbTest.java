@@ -87,7 +87,7 @@ final class ScrubOfPlainLmdbTest {
     }
 
     private void assertWhole(int systemPageBytes, int pageBytes) throws Exception {
-        List<String> printed = new OtherPages(directory)
+        List<String> printed = new PageSizeOverride(directory)
                 .run(systemPageBytes, Changes.class, List.of(directory.toString(), Long.toString(seed())));
         assertThat(printed).containsExactly("whole, with pages of " + pageBytes);
     }
@@ -100,7 +100,7 @@ final class ScrubOfPlainLmdbTest {
             try (LmdbChanges changes = new LmdbChanges(own, order, seed)) {
                 for (int part = 0; part < PARTS; part++) {
                     changes.run(TRANSACTIONS_OF_A_PART);
-                    changes.checkACopyMadeMeanwhile(part);
+                    changes.checkConcurrentCopy(part);
                 }
                 pageBytes = changes.pageBytes();
             }

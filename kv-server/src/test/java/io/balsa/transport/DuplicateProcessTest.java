@@ -100,7 +100,7 @@ final class DuplicateProcessTest extends TransportFixture {
             Server moved = second(DIRECTORY, elsewhere, elsewhere);
             await(() -> moved.transport.isConnectedTo(N1) && first.transport.isConnectedTo(N2));
             assertThat(first.transport.duplicates()).isEmpty();
-            assertThat(dead.readsEnd()).isTrue();
+            assertThat(dead.awaitClose()).isTrue();
         }
     }
 
@@ -133,8 +133,8 @@ final class DuplicateProcessTest extends TransportFixture {
         HostAndPort own = freeAddress();
         SortedMap<NodeId, HostAndPort> staging = new TreeMap<>(Map.of(N1, freeAddress(), N2, own));
         Server copy = new Server(N2, "home", DIRECTORY, own.toString(), own, staging, this::knowMembers);
-        await(() -> !first.met.isEmpty() || copy.transport.stats().connectFailures() > 3);
-        assertThat(first.met).isEmpty();
+        await(() -> !first.handshakes.isEmpty() || copy.transport.stats().connectFailures() > 3);
+        assertThat(first.handshakes).isEmpty();
     }
 
     @Test

@@ -24,7 +24,7 @@ final class FrameFuzzTest implements FuzzTest {
         examples.add(content(hello(hello)));
         RandomMessages messages = new RandomMessages(new SplittableRandom(1));
         for (int kind = 0; kind < RandomMessages.KINDS; kind++) {
-            examples.add(content(message(messages.draw(kind))));
+            examples.add(content(message(messages.next(kind))));
         }
         return examples;
     }

@@ -65,7 +65,7 @@ final class MessageCodecTest {
     void everyKindOfMessageRoundTrips() throws Exception {
         RandomMessages messages = new RandomMessages(seeded("everyKindOfMessageRoundTrips"));
         for (int i = 0; i < 10_000; i++) {
-            Message message = messages.draw(i % RandomMessages.KINDS);
+            Message message = messages.next(i % RandomMessages.KINDS);
             byte[] frame = frame(message);
             assertThat(decodeAll(frame)).containsExactly(message);
             assertThat(frame.length).isLessThanOrEqualTo(MessageCodec.frameBytesMax(message));
@@ -79,7 +79,7 @@ final class MessageCodecTest {
         List<Message> sent = new ArrayList<>();
         ByteBuf stream = Unpooled.buffer();
         for (int i = 0; i < 5000; i++) {
-            Message message = messages.draw();
+            Message message = messages.next();
             sent.add(message);
             MessageCodec.encode(RandomMessages.fromFirstToSecond(message), stream);
         }
@@ -98,7 +98,7 @@ final class MessageCodecTest {
     void aTruncatedFrameIsNeverTakenForAMessage() throws Exception {
         RandomMessages messages = new RandomMessages(seeded("aTruncatedFrameIsNeverTakenForAMessage"));
         for (int kind = 0; kind < RandomMessages.KINDS; kind++) {
-            byte[] frame = frame(messages.draw(kind));
+            byte[] frame = frame(messages.next(kind));
             for (int length = 0; length < frame.length; length++) {
                 assertThat(decodeAll(Arrays.copyOf(frame, length))).isEmpty();
             }
@@ -110,7 +110,7 @@ final class MessageCodecTest {
         RandomMessages messages =
                 new RandomMessages(seeded("truncatedBodyWithAValidChecksumDecodesAtMostToAPrefixOfTheMessage"));
         for (int i = 0; i < 10 * RandomMessages.KINDS; i++) {
-            Message message = messages.draw(i % RandomMessages.KINDS);
+            Message message = messages.next(i % RandomMessages.KINDS);
             byte[] whole = frame(message);
             for (int bytes = 0; bytes < whole.length - Frame.HEADER_BYTES; bytes++) {
                 byte[] cut = frame(
@@ -144,7 +144,7 @@ final class MessageCodecTest {
     void noFlippedBitGoesUnnoticed() {
         RandomMessages messages = new RandomMessages(seeded("noFlippedBitGoesUnnoticed"));
         for (int i = 0; i < RandomMessages.KINDS; i++) {
-            byte[] frame = frame(messages.draw(i % RandomMessages.KINDS));
+            byte[] frame = frame(messages.next(i % RandomMessages.KINDS));
             for (int bit = 0; bit < 8 * frame.length; bit++) {
                 // Zeros behind it, so that a length which grew a little finds the bytes that it claims.
                 byte[] flipped = Arrays.copyOf(frame, frame.length + 5000);

@@ -56,12 +56,12 @@ final class PeerHandshakeTest extends TransportFixture {
         RawPeer double_ = RawPeer.dial(first.port);
         double_.send(helloToFirst(N1));
         assertThat(double_.readHello().rejection()).isEqualTo("the peer has this server's own ID, n1");
-        assertThat(double_.readsEnd()).isTrue();
+        assertThat(double_.awaitClose()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
         lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, ""));
         assertThat(lost.readHello().rejection()).startsWith("n2 expected n3 at this address but found n1");
-        assertThat(lost.readsEnd()).isTrue();
+        assertThat(lost.awaitClose()).isTrue();
 
         RawPeer newer = RawPeer.dial(first.port);
         ByteBuffer hello = ByteBuffer.wrap(RawPeer.bytes(helloToFirst(N2)::encode));
@@ -70,7 +70,7 @@ final class PeerHandshakeTest extends TransportFixture {
         hello.putInt(4, Frame.checksum(length, hello.slice(Frame.PREFIX_BYTES, length)));
         newer.send(hello.array());
         assertThat(newer.readHello().rejection()).contains("version 7").contains("version 1");
-        assertThat(newer.readsEnd()).isTrue();
+        assertThat(newer.awaitClose()).isTrue();
         assertThat(first.transport.stats().refusals()).isEqualTo(3);
     }
 
@@ -113,7 +113,7 @@ final class PeerHandshakeTest extends TransportFixture {
     }
 
     private static List<String> expectationsOf(NodeId visitor, Server visited) {
-        return visited.met.stream()
+        return visited.handshakes.stream()
                 .filter(greeting -> greeting.from().equals(visitor))
                 .map(PeerInfo::expectedDirectoryId)
                 .toList();

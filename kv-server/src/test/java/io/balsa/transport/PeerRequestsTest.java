@@ -38,7 +38,7 @@ final class PeerRequestsTest extends TransportFixture {
 
     @Test
     void eachRequestGetsItsOwnResponse() throws Exception {
-        connected(N1, N2).answers = question -> bytes("to " + new String(question, StandardCharsets.UTF_8));
+        connected(N1, N2).requestHandler = question -> bytes("to " + new String(question, StandardCharsets.UTF_8));
         TcpTransport asking = servers.get(0).transport;
         List<Future<byte[]>> answers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -54,7 +54,7 @@ final class PeerRequestsTest extends TransportFixture {
     void largeResponsesAreDelivered() throws Exception {
         byte[] large = new byte[4 << 20];
         large[large.length - 1] = 1;
-        connected(N1, N2).answers = question -> large;
+        connected(N1, N2).requestHandler = question -> large;
         assertThat(get(servers.get(0).transport.sendRequest(N2, new byte[0], PATIENCE_MILLIS)))
                 .isEqualTo(large);
         servers.get(0).send(N2, 9);
@@ -67,13 +67,13 @@ final class PeerRequestsTest extends TransportFixture {
         TcpTransport asking = servers.get(0).transport;
         assertThatThrownBy(() -> get(asking.sendRequest(N3, bytes("?"), PATIENCE_MILLIS)))
                 .hasMessageContaining("the server is not connected");
-        asked.answers = question -> {
+        asked.requestHandler = question -> {
             throw new IllegalArgumentException("no such question");
         };
         assertThatThrownBy(() -> get(asking.sendRequest(N2, bytes("?"), 50)))
                 .hasMessageContaining("no response within 50 ms");
         assertThat(logLines.lines).anyMatch(line -> line.contains("cannot respond to a request from n1"));
-        asked.answers = question -> question;
+        asked.requestHandler = question -> question;
         assertThat(get(asking.sendRequest(N2, bytes("again"), PATIENCE_MILLIS))).isEqualTo(bytes("again"));
     }
 
@@ -81,7 +81,7 @@ final class PeerRequestsTest extends TransportFixture {
     void lostConnectionFailsPendingRequests() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
-        connected(N1, N2).answers = question -> {
+        connected(N1, N2).requestHandler = question -> {
             asked.countDown();
             awaitQuietly(closed);
             return question;

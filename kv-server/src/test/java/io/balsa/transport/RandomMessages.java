@@ -28,11 +28,11 @@ final class RandomMessages {
         return new Envelope(new NodeId(1), new NodeId(2), message);
     }
 
-    Message draw() {
-        return draw(random.nextInt(KINDS));
+    Message next() {
+        return next(random.nextInt(KINDS));
     }
 
-    Message draw(int kind) {
+    Message next(int kind) {
         return switch (kind) {
             case 0 -> new Message.PreVote(number(), id());
             case 1 -> new Message.PreVoteReply(number(), random.nextBoolean());

@@ -57,7 +57,7 @@ final class RawPeer implements Closeable {
     }
 
     /** Returns true when the other side closes the connection, or false if it sends data or the read times out. */
-    boolean readsEnd() {
+    boolean awaitClose() {
         try {
             return in.read() < 0;
         } catch (IOException reset) {

@@ -138,7 +138,7 @@ final class TcpTransportTest extends TransportFixture {
         RawPeer newer = RawPeer.dial(first.port);
         newer.send(helloToFirst(N2));
         newer.readHello();
-        assertThat(older.readsEnd()).isTrue();
+        assertThat(older.awaitClose()).isTrue();
         newer.send(new Envelope(N2, N1, new Message.TimeoutNow(5)));
         awaitLast(first, N2, 5);
         assertThat(first.closed).isEmpty();
@@ -155,7 +155,7 @@ final class TcpTransportTest extends TransportFixture {
                 RawPeer.bytes(out -> MessageCodec.encode(new Envelope(N2, N1, new Message.TimeoutNow(5)), out));
         damaged[damaged.length - 1] ^= 1;
         peer.send(damaged);
-        assertThat(peer.readsEnd()).isTrue();
+        assertThat(peer.awaitClose()).isTrue();
         assertThat(first.transport.stats().malformedFrames()).isEqualTo(1);
         assertThat(logLines.lines).anyMatch(line -> line.contains("n2") && line.contains("checksum"));
         assertThat(first.closed).isEmpty();
@@ -167,7 +167,7 @@ final class TcpTransportTest extends TransportFixture {
         Server first = new Server(N1, "home");
         RawPeer stranger = RawPeer.dial(first.port);
         stranger.send("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8));
-        assertThat(stranger.readsEnd()).isTrue();
+        assertThat(stranger.awaitClose()).isTrue();
         assertThat(first.transport.stats().malformedFrames()).isEqualTo(1);
     }
 
@@ -274,12 +274,12 @@ final class TcpTransportTest extends TransportFixture {
         Server second = new Server(N2, "home");
         first.awaitConnected(N2);
         SpaceAlarm full = new SpaceAlarm(SpaceAlarm.Kind.DISK, 64 << 20, 5);
-        second.shortage = full;
+        second.spaceAlarm = full;
         await().until(() -> full.equals(first.transport.spaceAlarmOf(N2)));
         assertThat(second.transport.spaceAlarmOf(N1)).isNull();
-        second.shortage = null;
+        second.spaceAlarm = null;
         await().until(() -> first.transport.spaceAlarmOf(N2) == null);
-        second.shortage = full;
+        second.spaceAlarm = full;
         await().until(() -> full.equals(first.transport.spaceAlarmOf(N2)));
         get(second.transport.close());
         await("who is away holds nobody up").until(() -> first.transport.spaceAlarmOf(N2) == null);
@@ -291,8 +291,8 @@ final class TcpTransportTest extends TransportFixture {
         RawPeer silent = RawPeer.dial(first.port);
         RawPeer slow = RawPeer.dial(first.port);
         slow.send(java.util.Arrays.copyOf(RawPeer.bytes(helloToFirst(N2)::encode), 30));
-        assertThat(silent.readsEnd()).isTrue();
-        assertThat(slow.readsEnd()).isTrue();
+        assertThat(silent.awaitClose()).isTrue();
+        assertThat(slow.awaitClose()).isTrue();
         assertThat(first.transport.stats().refusals()).isEqualTo(2);
         assertThat(logLines.lines).anyMatch(line -> line.contains("no handshake within"));
     }
@@ -304,7 +304,7 @@ final class TcpTransportTest extends TransportFixture {
         for (int i = 0; i < Acceptor.HANDSHAKES_MAX + 10; i++) {
             strangers.add(RawPeer.dial(first.port));
         }
-        assertThat(strangers.get(0).readsEnd()).as("the oldest goes").isTrue();
+        assertThat(strangers.get(0).awaitClose()).as("the oldest goes").isTrue();
         RawPeer peer = RawPeer.dial(first.port);
         peer.send(helloToFirst(N2));
         assertThat(peer.readHello().rejection()).isEmpty();

@@ -122,7 +122,7 @@ final class TlsTransportTest extends TransportFixture {
                     .isInstanceOf(IOException.class);
         }
         awaitLine("raft: rejected a connection from 127.0.0.1:", "the certificate for alice cannot be used", "server");
-        assertThat(n1.met).isEmpty();
+        assertThat(n1.handshakes).isEmpty();
     }
 
     @Test
@@ -140,10 +140,10 @@ final class TlsTransportTest extends TransportFixture {
         Server n1 = serve(N1, tls(AUTHORITY.issue("n1"), false));
         try (RawPeer plain = RawPeer.dial(n1.port)) {
             plain.send(helloToFirst(N2));
-            assertThat(plain.readsEnd()).isTrue();
+            assertThat(plain.awaitClose()).isTrue();
         }
         awaitLine("rejected a connection from 127.0.0.1:", "the peer uses plain text, but this server requires TLS");
-        assertThat(n1.met).isEmpty();
+        assertThat(n1.handshakes).isEmpty();
         assertThat(n1.transport.stats().refusals()).isEqualTo(1);
     }
 

@@ -57,11 +57,11 @@ abstract class TransportFixture {
         final TcpTransport transport;
         final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
         final Queue<NodeId> closed = new ConcurrentLinkedQueue<>();
-        final Queue<PeerInfo> met = new ConcurrentLinkedQueue<>();
+        final Queue<PeerInfo> handshakes = new ConcurrentLinkedQueue<>();
         final int port;
 
-        volatile @Nullable SpaceAlarm shortage;
-        volatile UnaryOperator<byte[]> answers = request -> request;
+        volatile @Nullable SpaceAlarm spaceAlarm;
+        volatile UnaryOperator<byte[]> requestHandler = request -> request;
 
         Server(NodeId id, String clusterId) throws IOException {
             this(id, clusterId, Objects.requireNonNull(addresses.get(id)), addresses);
@@ -112,7 +112,7 @@ abstract class TransportFixture {
 
         @Override
         public void onHandshake(PeerInfo peer) {
-            met.add(peer);
+            handshakes.add(peer);
         }
 
         @Override
@@ -122,12 +122,12 @@ abstract class TransportFixture {
 
         @Override
         public @Nullable SpaceAlarm spaceAlarm() {
-            return shortage;
+            return spaceAlarm;
         }
 
         @Override
         public byte[] handleRequest(byte[] request) {
-            return answers.apply(request);
+            return requestHandler.apply(request);
         }
 
         void send(NodeId to, long term) {

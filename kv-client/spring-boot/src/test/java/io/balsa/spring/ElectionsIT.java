@@ -124,7 +124,7 @@ class ElectionsIT {
 
     @Test
     void lossInterruptsMethodsAndListenersOfThatElection() throws Exception {
-        Jobs.Stubborn stubborn = new Jobs.Stubborn();
+        Jobs.Uninterruptible stubborn = new Jobs.Uninterruptible();
         Jobs.Quick quick = new Jobs.Quick();
         Reports reports = new Reports();
         List<String> properties = List.of("balsa.election.ttl=12s", "balsa.election.shutdown-grace-period=0");
@@ -166,7 +166,7 @@ class ElectionsIT {
 
     @Test
     void shutdownResignsAfterMethodsAndListenersHaveEnded() throws Exception {
-        Jobs.Stubborn job = new Jobs.Stubborn();
+        Jobs.Uninterruptible job = new Jobs.Uninterruptible();
         LastWords listener = new LastWords();
         try (Instance instance = start(List.of("balsa.election.shutdown-grace-period=1h"), job, listener)) {
             Held held = next(job.runs);
@@ -191,7 +191,7 @@ class ElectionsIT {
 
     @Test
     void aMethodThatOutlastsShutdownIsInterruptedAndItsLeaseLeftToExpire() throws Exception {
-        Jobs.Stubborn job = new Jobs.Stubborn();
+        Jobs.Uninterruptible job = new Jobs.Uninterruptible();
         List<String> properties = List.of(
                 "balsa.deadline=5s",
                 "balsa.election.ttl=1h",

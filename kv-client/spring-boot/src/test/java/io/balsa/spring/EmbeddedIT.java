@@ -104,7 +104,7 @@ class EmbeddedIT {
         assertThat(node.isRunning()).isFalse();
 
         // The lease lasts an hour, so this instance leads only if the previous one resigned before its node stopped.
-        Jobs.Stubborn stubborn = new Jobs.Stubborn();
+        Jobs.Uninterruptible stubborn = new Jobs.Uninterruptible();
         List<String> impatient = List.of("spring.lifecycle.timeout-per-shutdown-phase=100ms", "balsa.deadline=5s");
         try (Instance instance = start("n1", impatient, stubborn)) {
             assertThat(next(stubborn.runs).fence()).isGreaterThan(fence);

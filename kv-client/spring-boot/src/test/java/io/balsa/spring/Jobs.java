@@ -35,7 +35,7 @@ final class Jobs {
     }
 
     /** Counts interrupts, but keeps running until the test releases it. */
-    static class Stubborn {
+    static class Uninterruptible {
         final BlockingQueue<Held> runs = new LinkedBlockingQueue<>();
         final AtomicInteger interrupts = new AtomicInteger();
         final CountDownLatch release = new CountDownLatch(1);

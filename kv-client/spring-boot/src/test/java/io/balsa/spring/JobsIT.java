@@ -323,7 +323,7 @@ class JobsIT {
 
     @Test
     void aStoppingLeaderRunsOtherJobsWhileALongOneOccupiesItsScheduler() throws Exception {
-        Jobs.Stubborn slow = new Jobs.Stubborn();
+        Jobs.Uninterruptible slow = new Jobs.Uninterruptible();
         Jobs.Quick quick = new Jobs.Quick();
         List<String> properties =
                 List.of("spring.task.scheduling.pool.size=1", "balsa.election.shutdown-grace-period=1h");

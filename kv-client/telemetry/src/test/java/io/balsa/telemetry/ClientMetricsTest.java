@@ -24,7 +24,7 @@ final class ClientMetricsTest {
 
     @Test
     void callsAreTimedByKindAndOutcomeAndServer() throws Exception {
-        try (OneKey server = new OneKey()) {
+        try (SingleKeyServer server = new SingleKeyServer()) {
             try (BalsaClient client = BalsaClient.builder()
                     .endpoints(server.url())
                     .observer(ClientMetrics.in(registry))

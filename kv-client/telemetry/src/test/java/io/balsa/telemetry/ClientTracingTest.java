@@ -44,7 +44,7 @@ final class ClientTracingTest {
     @Test
     void eachCallIsAChildSpanAndPropagatesTheTraceContext() throws Exception {
         Span parent = sdk.getTracer("test").spanBuilder("request").startSpan();
-        try (OneKey server = new OneKey();
+        try (SingleKeyServer server = new SingleKeyServer();
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(server.url())
                         .observer(new ClientTracing(sdk))

@@ -3,7 +3,7 @@ package io.balsa.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.api.support.RoutePermission;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class UiContractTest {
         assertThat(files).hasSizeGreaterThan(10);
         for (Path file : files) {
             String name = file.getFileName().toString();
-            Answer answer = server.get("/ui/" + name);
+            Response answer = server.get("/ui/" + name);
             assertThat(answer.status()).as(name).isEqualTo(200);
             assertThat(answer.body()).isEqualTo(Files.readAllBytes(file));
             assertThat(answer.header("content-type"))
@@ -46,7 +46,7 @@ class UiContractTest {
     @Test
     void securityHeadersForbidForeignScriptsAndFraming() {
         for (int i = 0; i < 2; i++) { // Read, and remembered.
-            Answer page = server.get("/ui/");
+            Response page = server.get("/ui/");
             assertThat(page.header("content-security-policy"))
                     .contains("default-src 'none'")
                     .contains("script-src 'self';")
@@ -63,8 +63,8 @@ class UiContractTest {
 
     @Test
     void matchingEtagReturns304() {
-        Answer first = server.get("/ui/");
-        Answer second = server.get("/ui/", "If-None-Match", first.header("etag"));
+        Response first = server.get("/ui/");
+        Response second = server.get("/ui/", "If-None-Match", first.header("etag"));
         assertThat(second.status()).isEqualTo(304);
         assertThat(second.body()).isEmpty();
         assertThat(server.get("/ui/", "If-None-Match", "\"0123\"").status()).isEqualTo(200);

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.EventReader;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.api.batch.BinaryBodies;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Route;
@@ -48,7 +48,7 @@ class AccessContractTest {
 
     @BeforeEach
     void limit() {
-        Answer turned = server.send("PUT", "/v1/access", utf8("{\"enabled\":true}"));
+        Response turned = server.send("PUT", "/v1/access", utf8("{\"enabled\":true}"));
         tokens.put("operator", turned.json().path("token").asText());
         role("viewer", "{\"cluster\":\"view\"}");
         role("app", "{\"grants\":[{\"prefix\":\"app/\",\"rights\":[\"read\",\"write\",\"lock\",\"watch\"]}]}");
@@ -84,7 +84,7 @@ class AccessContractTest {
                         .asText());
     }
 
-    private Answer as(String user, String method, String target, @Nullable String body) {
+    private Response as(String user, String method, String target, @Nullable String body) {
         byte[] bytes = body == null ? null : utf8(body);
         String token = tokens.get(user);
         return token == null
@@ -93,7 +93,7 @@ class AccessContractTest {
     }
 
     /** One request for the route, about {@code key}. */
-    private Answer ask(String user, String route, String key) {
+    private Response ask(String user, String route, String key) {
         String method = route.substring(0, route.indexOf(' '));
         String target = route.substring(method.length() + 1)
                 .replace("{key}", key)
@@ -110,7 +110,7 @@ class AccessContractTest {
         return as(user, method, target + more, body == null ? null : body.replace("KEY", key));
     }
 
-    private static boolean isDenied(Answer answer) {
+    private static boolean isDenied(Response answer) {
         boolean denied = answer.status() == 401 || answer.status() == 403;
         return denied
                 || answer.text().contains("\"code\":\"forbidden\"")
@@ -164,12 +164,12 @@ class AccessContractTest {
     void denialDoesNotRevealWhetherTheKeyExists() {
         as("app", "PUT", "/v1/kv/app/there", "secret");
         for (String method : List.of("GET", "DELETE")) {
-            Answer there = as("nothing", method, "/v1/kv/app/there", null);
-            Answer absent = as("nothing", method, "/v1/kv/app/absent", null);
+            Response there = as("nothing", method, "/v1/kv/app/there", null);
+            Response absent = as("nothing", method, "/v1/kv/app/absent", null);
             assertThat(there.status()).isEqualTo(403);
             assertThat(there.text()).isEqualTo(absent.text());
             assertThat(there.headers().keySet()).isEqualTo(absent.headers().keySet());
-            Answer stranger = as("stranger", method, "/v1/kv/app/there", null);
+            Response stranger = as("stranger", method, "/v1/kv/app/there", null);
             assertThat(stranger.status()).isEqualTo(401);
             assertThat(stranger.header("www-authenticate")).isEqualTo("Bearer");
             assertThat(stranger.text())
@@ -228,11 +228,11 @@ class AccessContractTest {
                 BinaryBodies.operation("op", "delete", "key", "binary")));
         String type = BinaryBodies.CONTENT_TYPE;
 
-        Answer anonymous = server.send("POST", "/v1/batch", body, "Content-Type", type);
+        Response anonymous = server.send("POST", "/v1/batch", body, "Content-Type", type);
         assertThat(anonymous.json().findValuesAsText("status")).containsOnly("401");
         assertThat(as("operator", "GET", "/v1/kv/app/binary", null).status()).isEqualTo(404);
 
-        Answer app = server.send(
+        Response app = server.send(
                 "POST", "/v1/batch", body, "Content-Type", type, "Authorization", "Bearer " + tokens.get("app"));
         assertThat(app.json().path("results").findValuesAsText("status")).containsExactly("201", "403", "403", "403");
         assertThat(as("operator", "GET", "/v1/kv/binary", null).status()).isEqualTo(404);
@@ -258,7 +258,7 @@ class AccessContractTest {
             assertThat(events.next(1).get(0)).startsWith("progress ");
             as("operator", "PUT", "/v1/kv/app/w", "seen");
             assertThat(events.next(1).get(0)).contains("app/w=seen");
-            CompletableFuture<Answer> poll =
+            CompletableFuture<Response> poll =
                     CompletableFuture.supplyAsync(() -> as("app", "GET", "/v1/watch?wait=20s&prefix=app/", null));
             await().until(() -> server.node.watches.size() == 2);
             as("operator", "PUT", "/v1/users/app", "{\"roles\":[]}");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.api.RawConnection;
 import io.balsa.api.TestServer;
-import io.balsa.api.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -30,10 +30,10 @@ class AuditTest {
             server.get("/v1/history");
             server.put("/v1/history", "{\"enabled\":false}");
             server.send("POST", "/v1/history/compact", utf8("{\"revision\":1}"));
-            try (Wire wire = new Wire(server.port)) {
+            try (RawConnection wire = new RawConnection(server.port)) {
                 wire.send("POST /v1/kv/queue/ HTTP/1.1\r\nHost: h\r\nOrigin: https://evil.example\r\n"
                                 + "Content-Length: 11\r\n\r\n" + SECRET)
-                        .answer();
+                        .readResponse();
             }
         }
         server.audit.close();

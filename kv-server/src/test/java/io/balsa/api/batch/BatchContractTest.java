@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.admission.ClientLimits;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.http.HttpConfig;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
@@ -92,12 +92,12 @@ class BatchContractTest {
 
     @Test
     void responseHeadersReportRevisionAndConsistency() {
-        Answer write = batch("{'op':'put','key':'b/head','value':'x'}", "{'op':'put','key':'b/head','value':'y'}");
+        Response write = batch("{'op':'put','key':'b/head','value':'x'}", "{'op':'put','key':'b/head','value':'y'}");
         assertThat(write.header("kv-revision"))
                 .isEqualTo(write.json().at("/results/1/modRevision").asText());
         assertThat(write.header("raft-consistency")).isEmpty();
         assertThat(write.header("raft-leader")).isEqualTo("n1");
-        Answer read = send("/v1/batch?consistency=stale&timeout=2s", "{'op':'get','key':'b/head'}");
+        Response read = send("/v1/batch?consistency=stale&timeout=2s", "{'op':'get','key':'b/head'}");
         assertThat(read.header("raft-consistency")).isEqualTo("stale");
         assertThat(batch().json().path("results")).isEmpty();
     }
@@ -195,7 +195,7 @@ class BatchContractTest {
             })
     void malformedBatchIsRejectedEntirely(String body) {
         long before = server.node.writes();
-        Answer answer = server.send("POST", "/v1/batch", utf8(body.replace('\'', '"')));
+        Response answer = server.send("POST", "/v1/batch", utf8(body.replace('\'', '"')));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.code()).isEqualTo("bad_request");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
@@ -205,7 +205,7 @@ class BatchContractTest {
 
     @Test
     void errorDetailNamesTheInvalidOperation() {
-        Answer answer = batch("{'op':'get','key':'a'}", "{'op':'get','key':'a','ttl':1}");
+        Response answer = batch("{'op':'get','key':'a'}", "{'op':'get','key':'a','ttl':1}");
         assertThat(answer.json().path("detail").asText())
                 .contains("operations[1]")
                 .contains("'ttl'");
@@ -218,7 +218,7 @@ class BatchContractTest {
         int bytesMax = limits.path("batchBytes").asInt();
         long before = server.node.writes();
         String put = "{'op':'put','key':'b/limit','value':'x'}";
-        Answer many = batch(Collections.nCopies(operationsMax + 1, put).toArray(String[]::new));
+        Response many = batch(Collections.nCopies(operationsMax + 1, put).toArray(String[]::new));
         assertThat(many.status()).isEqualTo(413);
         assertThat(many.code()).isEqualTo("too_large");
         assertThat(many.json().path("limit").asInt()).isEqualTo(operationsMax);
@@ -272,7 +272,7 @@ class BatchContractTest {
     @Test
     void preconditionAndIdempotencyKeyHeadersAreRejectedOnABatch() {
         for (String header : List.of("If-Match", "If-None-Match", "Idempotency-Key")) {
-            Answer answer = server.send("POST", "/v1/batch", utf8("{\"operations\":[]}"), header, "*");
+            Response answer = server.send("POST", "/v1/batch", utf8("{\"operations\":[]}"), header, "*");
             assertThat(answer.status()).as(header).isEqualTo(400);
         }
         assertThat(server.send("POST", "/v1/batch?prev", utf8("{\"operations\":[]}"))
@@ -290,7 +290,7 @@ class BatchContractTest {
         assertThat(results(batch)).isEqualTo(first);
         assertThat(server.get("/v1/kv/b/once/3").json().path("version").asInt()).isEqualTo(5);
         // By the single route, too: the batch's write is the same write.
-        Answer single = server.put("/v1/kv/b/once/3", "3", "Idempotency-Key", "once-3");
+        Response single = server.put("/v1/kv/b/once/3", "3", "Idempotency-Key", "once-3");
         assertThat(single.json().path("modRevision")).isEqualTo(first.get(3).path("modRevision"));
         JsonNode other = results("{'op':'put','key':'b/once/3','value':'?','idempotencyKey':'once-3'}")
                 .get(0);
@@ -301,12 +301,12 @@ class BatchContractTest {
     void followerRedirectsBatchesWithWritesAndServesReadOnlyOnes() {
         server.put("/v1/kv/b/f", "x");
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
-        Answer elsewhere =
+        Response elsewhere =
                 send("/v1/batch?timeout=2s", "{'op':'get','key':'b/f'}", "{'op':'put','key':'b/f','value':'y'}");
         assertThat(elsewhere.status()).isEqualTo(307);
         assertThat(elsewhere.header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/batch?timeout=2s");
         assertThat(elsewhere.json().path("outcome").asText()).isEqualTo("not_applied");
-        Answer stale = send("/v1/batch?consistency=stale", "{'op':'get','key':'b/f'}");
+        Response stale = send("/v1/batch?consistency=stale", "{'op':'get','key':'b/f'}");
         assertThat(stale.json().at("/results/0/value").asText()).isEqualTo("x");
     }
 
@@ -343,8 +343,8 @@ class BatchContractTest {
 
     @Test
     void internalErrorReturns500WithUnknownOutcome() {
-        server.node.breakDown();
-        Answer answer = batch("{'op':'put','key':'b/bug','value':'x'}");
+        server.node.throwOnCalls();
+        Response answer = batch("{'op':'put','key':'b/bug','value':'x'}");
         assertThat(answer.status()).isEqualTo(500);
         assertThat(answer.json().path("outcome").asText()).isEqualTo("unknown");
     }
@@ -357,12 +357,12 @@ class BatchContractTest {
                 1)) {
             String put = "{'op':'put','key':'a','value':'x'}";
             small.node.hold();
-            CompletableFuture<Answer> held =
+            CompletableFuture<Response> held =
                     CompletableFuture.supplyAsync(() -> small.send("POST", "/v1/batch", utf8(body(put, put, put))));
             while (small.node.writes() < 3) {
                 Thread.onSpinWait();
             }
-            Answer busy = small.send("POST", "/v1/batch", utf8(body(put, put, put)));
+            Response busy = small.send("POST", "/v1/batch", utf8(body(put, put, put)));
             assertThat(busy.status()).isEqualTo(429);
             assertThat(busy.json().path("limit").asInt()).isEqualTo(5);
             small.node.release();
@@ -382,16 +382,16 @@ class BatchContractTest {
         assertThat(server.get("/metrics").text()).contains("route=\"/v1/batch\",status=\"200\"");
     }
 
-    private static Answer batch(String... operations) {
+    private static Response batch(String... operations) {
         return send("/v1/batch", operations);
     }
 
-    private static Answer send(String target, String... operations) {
+    private static Response send(String target, String... operations) {
         return server.send("POST", target, utf8(body(operations)));
     }
 
     private static List<JsonNode> results(String... operations) {
-        Answer answer = batch(operations);
+        Response answer = batch(operations);
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         List<JsonNode> results = new ArrayList<>();
         answer.json().path("results").forEach(results::add);

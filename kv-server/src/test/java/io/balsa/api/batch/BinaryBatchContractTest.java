@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -61,9 +61,9 @@ final class BinaryBatchContractTest {
     @Test
     void writeIsAppliedOnceAcrossBothForms() {
         byte[] value = {'a', -1, 0};
-        Answer binary =
+        Response binary =
                 send(batch(List.of(operation("op", "put", "key", "once", "value", value, "idempotencyKey", "i"))));
-        Answer json = server.send("POST", "/v1/batch", utf8("""
+        Response json = server.send("POST", "/v1/batch", utf8("""
                 {"operations":[{"op":"put","key":"once","value":"Yf8A","encoding":"base64","idempotencyKey":"i"}]}"""));
         assertThat(statuses(binary)).containsExactly(201);
         assertThat(json.json()).isEqualTo(binary.json());
@@ -73,7 +73,7 @@ final class BinaryBatchContractTest {
     @Test
     void invalidOperationFailsWithoutAffectingTheOthers() {
         long before = server.node.writes();
-        Answer answer = send(batch(List.of(
+        Response answer = send(batch(List.of(
                 operation("op", "put", "key", "k".repeat(4_097), "value", "x"),
                 operation("op", "put", "key", "", "value", "x"),
                 operation("op", "put", "key", "own", "value", new byte[(1 << 20) + 1]),
@@ -140,7 +140,7 @@ final class BinaryBatchContractTest {
     /** Returns the error's complete detail. */
     private static String assertRejected(byte[] body, int status, String detail) {
         long before = server.node.writes();
-        Answer answer = send(body);
+        Response answer = send(body);
         JsonNode problem = answer.json();
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(problem.path("outcome").asText()).isEqualTo("not_applied");
@@ -149,12 +149,12 @@ final class BinaryBatchContractTest {
         return problem.path("detail").asText();
     }
 
-    private static List<Integer> statuses(Answer answer) {
+    private static List<Integer> statuses(Response answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return answer.json().findValues("status").stream().map(JsonNode::asInt).toList();
     }
 
-    private static Answer send(byte[] body) {
+    private static Response send(byte[] body) {
         return server.send("POST", "/v1/batch", body, "Content-Type", BinaryBodies.CONTENT_TYPE);
     }
 }

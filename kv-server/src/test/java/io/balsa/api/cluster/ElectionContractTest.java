@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionCodec;
 import io.balsa.raft.NodeId;
@@ -107,7 +107,7 @@ public class ElectionContractTest {
         JsonNode answer = server.get("/v1/cluster/elections?local").json();
         assertThat(answer.path("elections")).hasSize(2);
         assertThat(answer.path("unreachable")).isEmpty();
-        Answer bytes = server.get("/v1/cluster/elections/7?local", "Accept", "application/octet-stream");
+        Response bytes = server.get("/v1/cluster/elections/7?local", "Accept", "application/octet-stream");
         assertThat(ElectionCodec.decode(bytes.body())).containsExactly(election(7));
     }
 

@@ -22,7 +22,7 @@ class HealthContractTest {
 
     @Test
     void unresponsivePeersDoNotCountTowardsFailureTolerance() {
-        server.others.hold();
+        server.peers.hold();
         try {
             JsonNode cluster = server.get("/v1/cluster").json();
             assertThat(cluster.path("health").asText()).isEqualTo("unknown");
@@ -31,7 +31,7 @@ class HealthContractTest {
             assertThat(cluster.path("members").findValuesAsText("health")).containsExactly("up", "unknown", "unknown");
             assertThat(cluster.path("findings").toString()).contains("timed out after 500 ms");
         } finally {
-            server.others.release();
+            server.peers.release();
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import io.balsa.raft.NodeId;
 import java.util.List;
@@ -25,7 +25,7 @@ class ServersContractTest {
     @Test
     void serversEndpointReturnsEachServersStatusAndListsUnreachableOnes() {
         String own = servers().at("/servers/0").toString();
-        server.others.reports.put(new NodeId(3), own.replace("\"id\":\"n1\"", "\"id\":\"n3\""));
+        server.peers.reports.put(new NodeId(3), own.replace("\"id\":\"n1\"", "\"id\":\"n3\""));
         JsonNode all = servers();
         assertThat(all.path("servers")).hasSize(2);
         assertThat(all.at("/servers/0/status/id").asText()).isEqualTo("n1");
@@ -61,15 +61,15 @@ class ServersContractTest {
     @Test
     void followerForwardsAWriteToTheLeaderOnlyIfTheClientAsksForForwarding() {
         try (InProcessNode leader = new InProcessNode()) {
-            server.others.leader = leader;
+            server.peers.leader = leader;
             server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
             assertThat(server.put("/v1/kv/passed", "1").status()).isEqualTo(307);
-            Answer written = server.put("/v1/kv/passed?forward", "1");
+            Response written = server.put("/v1/kv/passed?forward", "1");
             assertThat(written.status()).isEqualTo(201);
             assertThat(written.header("raft-leader")).isEqualTo("n2");
-            assertThat(server.others.asked).isEqualTo(InProcessNode.OTHER);
+            assertThat(server.peers.forwardedTo).isEqualTo(InProcessNode.OTHER);
             assertThat(leader.writes()).isEqualTo(1);
-            Answer late = server.put("/v1/kv/passed?forward", "2", "If-Match", "\"1000\"");
+            Response late = server.put("/v1/kv/passed?forward", "2", "If-Match", "\"1000\"");
             assertThat(late.code()).isEqualTo("precondition_failed");
             assertThat(late.json().path("modRevision").asLong())
                     .isEqualTo(written.json().path("modRevision").asLong());
@@ -84,13 +84,13 @@ class ServersContractTest {
     @Test
     void writeIsForwardedOnlyOnceAndHasUnknownOutcomeIfTheResponseIsLost() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
-        Answer lost = server.put("/v1/kv/passed?forward", "1");
+        Response lost = server.put("/v1/kv/passed?forward", "1");
         assertThat(lost.code()).isEqualTo("leader_changed");
         assertThat(lost.json().path("outcome").asText()).isEqualTo("unknown");
         try (InProcessNode follower = new InProcessNode()) {
             follower.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
-            server.others.leader = follower;
-            Answer elsewhere = server.put("/v1/kv/passed?forward", "1");
+            server.peers.leader = follower;
+            Response elsewhere = server.put("/v1/kv/passed?forward", "1");
             assertThat(elsewhere.status()).isEqualTo(503);
             assertThat(elsewhere.code()).isEqualTo("no_leader");
             assertThat(elsewhere.json().path("outcome").asText()).isEqualTo("not_applied");
@@ -101,9 +101,9 @@ class ServersContractTest {
     @Test
     void forwardParameterOrHeaderMakesAFollowerForwardEveryKindOfWrite() {
         try (InProcessNode leader = new InProcessNode()) {
-            server.others.leader = leader;
+            server.peers.leader = leader;
             server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
-            for (Answer response : List.of(
+            for (Response response : List.of(
                     server.put("/v1/kv/a", "1", "Raft-Forward", "true"),
                     server.send("POST", "/v1/kv/queue/?forward", TestServer.utf8("1")),
                     server.delete("/v1/kv?prefix=queue/&forward"),
@@ -133,12 +133,12 @@ class ServersContractTest {
                         .code())
                 .isEqualTo("read_timeout");
         assertThat(server.get("/v1/locks/job?place=1&forward").code()).isEqualTo("read_timeout");
-        assertThat(server.others.asked).isNull();
+        assertThat(server.peers.forwardedTo).isNull();
     }
 
     @Test
     void leaderAppliesWritesWithoutForwarding() {
         assertThat(server.put("/v1/kv/own?forward", "1").status()).isEqualTo(201);
-        assertThat(server.others.asked).isNull();
+        assertThat(server.peers.forwardedTo).isNull();
     }
 }

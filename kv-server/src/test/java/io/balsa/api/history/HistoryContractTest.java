@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.EventReader;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
@@ -47,11 +47,11 @@ class HistoryContractTest {
         return server.delete("/v1/kv" + target).json().path("revision").asLong();
     }
 
-    private static Answer compact(Object revision) {
+    private static Response compact(Object revision) {
         return server.send("POST", "/v1/history/compact", utf8("{\"revision\":" + revision + "}"));
     }
 
-    private static Answer advance(Object revision) {
+    private static Response advance(Object revision) {
         return server.send("POST", "/v1/history/advance", utf8("{\"revision\":" + revision + "}"));
     }
 
@@ -64,7 +64,7 @@ class HistoryContractTest {
         List<JsonNode> items = new ArrayList<>();
         String cursor = "";
         do {
-            Answer page = server.get(target + "&cursor=" + cursor);
+            Response page = server.get(target + "&cursor=" + cursor);
             assertThat(page.status()).as(page.text()).isEqualTo(200);
             page.json().path("items").forEach(items::add);
             cursor = page.json().path("cursor").asText();
@@ -90,7 +90,7 @@ class HistoryContractTest {
         assertThat(server.get("/v1/kv?key=get&raw&revision=" + updated).text()).isEqualTo("two");
         assertThat(server.get("/v1/kv/get?revision=" + deleted).code()).isEqualTo("key_not_found");
         assertThat(server.get("/v1/kv/get?raw&revision=now").text()).isEqualTo("three");
-        Answer first = server.get("/v1/kv/get?revision=" + created);
+        Response first = server.get("/v1/kv/get?revision=" + created);
         assertThat(first.json().path("value").asText()).isEqualTo("one");
         assertThat(first.header("etag")).isEqualTo("\"" + created + "\"");
         assertThat(first.header("kv-revision")).isEqualTo(Long.toString(again));
@@ -139,7 +139,7 @@ class HistoryContractTest {
         assertThat(server.get(pinned + "&revision=" + later).code()).isEqualTo("bad_request");
         assertThat(server.get(pinned.replace("/v1/kv", "/v1/locks")).code()).isEqualTo("bad_request");
         compact(later);
-        Answer expired = server.get(pinned);
+        Response expired = server.get(pinned);
         assertThat(expired.code()).isEqualTo("compacted");
         assertThat(expired.json().path("oldest").asLong()).isEqualTo(later);
         assertThat(server.get(plain).text()).contains("\"new\"");
@@ -149,7 +149,7 @@ class HistoryContractTest {
     void staleReadFailsWithFutureRevisionOnlyAfterALinearizableRecheck() {
         long now = put("future", "x");
         String stale = "/v1/kv/future?consistency=stale&revision=";
-        Answer refused = server.get(stale + (now + 1));
+        Response refused = server.get(stale + (now + 1));
         assertThat(refused.code()).isEqualTo("future_revision");
         assertThat(refused.json().path("revision").asLong()).isEqualTo(now);
         assertThat(refused.header("raft-consistency")).isEqualTo("linearizable");
@@ -164,14 +164,14 @@ class HistoryContractTest {
         long revision = put("off", "x");
         assertThat(server.put("/v1/history", OFF).json().path("enabled").asBoolean(true))
                 .isFalse();
-        List<Answer> answers = List.of(
+        List<Response> answers = List.of(
                 server.get("/v1/kv/off?revision=" + revision),
                 server.get("/v1/kv?revision=now"),
                 server.get("/v1/kv?count&revision=now"),
                 server.get("/v1/versions/off"),
                 server.get("/v1/watch?previous"),
                 compact(revision));
-        for (Answer answer : answers) {
+        for (Response answer : answers) {
             assertThat(answer.code()).isEqualTo("history_off");
             assertThat(answer.json().path("detail").asText()).contains("balsa history on");
         }
@@ -186,7 +186,7 @@ class HistoryContractTest {
         put("v", "before");
         server.put("/v1/history", "{\"enabled\":true}");
         long leased = put("v?ttl=1s", "leased");
-        server.node.pass(1_100);
+        server.node.advanceLeaseTime(1_100);
         put("v", "again");
         delete("/v");
         put("v?ttl=1h", "last");
@@ -257,7 +257,7 @@ class HistoryContractTest {
     @Test
     void mvccRetentionLimitsCanBeChangedIndividuallyEvenOverTheStorageQuota() {
         long revision = put("limits", "x");
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
         server.put("/v1/history", "{\"enabled\":true,\"maxBytes\":2097152}");
         JsonNode status = server.put("/v1/history", "{\"enabled\":true,\"maxAge\":\"90m\"}")
                 .json();
@@ -292,7 +292,7 @@ class HistoryContractTest {
             {"enabled":true,"size":1}                       | unknown field 'size'
             """)
     void invalidMvccHistorySettingsGet400WithTheReason(String body, String detail) {
-        Answer answer = server.put("/v1/history", body);
+        Response answer = server.put("/v1/history", body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail);
     }

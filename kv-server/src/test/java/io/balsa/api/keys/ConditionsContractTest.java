@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,7 +20,7 @@ class ConditionsContractTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();
 
-    private static long revision(Answer answer) {
+    private static long revision(Response answer) {
         return answer.json().path("modRevision").asLong();
     }
 
@@ -28,7 +28,7 @@ class ConditionsContractTest {
     void aClientThatHasTheCurrentValueGets304() {
         String tag = server.put("/v1/kv/cached", "x").header("etag");
         for (String header : List.of(tag, "*", "W/" + tag, "\"1000000\", " + tag, "\"a,b\" ,, \t" + tag + ",")) {
-            Answer answer = server.get("/v1/kv/cached", "If-None-Match", header);
+            Response answer = server.get("/v1/kv/cached", "If-None-Match", header);
             assertThat(answer.status()).as(header).isEqualTo(304);
             assertThat(answer.header("etag")).isEqualTo(tag);
             assertThat(answer.header("vary")).isEqualTo("Accept");
@@ -58,7 +58,7 @@ class ConditionsContractTest {
         assertThat(json).isEqualTo("\"" + revision + "\"");
         assertThat(bytes).isEqualTo("\"" + revision + "-raw\"");
         assertThat(server.get("/v1/kv/two?raw").header("etag")).isEqualTo(json);
-        Answer wanted = server.get("/v1/kv/two", "Accept", BYTES, "If-None-Match", json);
+        Response wanted = server.get("/v1/kv/two", "Accept", BYTES, "If-None-Match", json);
         assertThat(wanted.status()).isEqualTo(200);
         assertThat(wanted.text()).isEqualTo("x");
         assertThat(server.get("/v1/kv/two", "If-None-Match", bytes).status()).isEqualTo(200);
@@ -88,7 +88,7 @@ class ConditionsContractTest {
     void writeSucceedsWhenAnyListedEtagMatches() {
         long first = revision(server.put("/v1/kv/list", "1"));
         String list = "\"" + (first + 1_000) + "\", \"x\", W/\"" + first + "\",\"" + first + "\"";
-        Answer second = server.put("/v1/kv/list", "2", "If-Match", list);
+        Response second = server.put("/v1/kv/list", "2", "If-Match", list);
         assertThat(second.status()).isEqualTo(200);
         assertThat(server.put("/v1/kv/list", "3", "If-Match", list).status()).isEqualTo(412);
         assertThat(server.get("/v1/kv/list?raw").text()).isEqualTo("2");
@@ -110,7 +110,7 @@ class ConditionsContractTest {
     void writeWithAWeakOrUnrecognizedIfMatchEtagGets412(String pattern) {
         long revision = revision(server.put("/v1/kv/weak", "1"));
         String tag = pattern.replace("%d", Long.toString(revision));
-        Answer refused = server.put("/v1/kv/weak", "2", "If-Match", tag);
+        Response refused = server.put("/v1/kv/weak", "2", "If-Match", tag);
         assertThat(refused.status()).isEqualTo(412);
         assertThat(revision(refused)).isEqualTo(revision);
         assertThat(refused.header("etag")).isEqualTo("\"" + revision + "\"");
@@ -133,7 +133,7 @@ class ConditionsContractTest {
     @ParameterizedTest
     @ValueSource(strings = {"\"0\"", "0"})
     void ifMatchZeroIsRejectedWithAHintToUseIfNoneMatch(String header) {
-        Answer answer = server.put("/v1/kv/zero", "x", "If-Match", header);
+        Response answer = server.put("/v1/kv/zero", "x", "If-Match", header);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains("If-None-Match: *");
         String batch = "{\"operations\":[{\"op\":\"put\",\"key\":\"zero\",\"value\":\"x\",\"ifMatch\":0}]}";
@@ -195,7 +195,7 @@ class ConditionsContractTest {
             })
     void contentNegotiationUsesTheEntireAcceptHeader(String accept, boolean bytes) {
         server.put("/v1/kv/accept", "x");
-        Answer answer = server.get("/v1/kv/accept", "Accept", accept);
+        Response answer = server.get("/v1/kv/accept", "Accept", accept);
         assertThat(answer.header("content-type")).isEqualTo(bytes ? BYTES : "application/json");
         assertThat(answer.header("vary")).isEqualTo("Accept");
     }

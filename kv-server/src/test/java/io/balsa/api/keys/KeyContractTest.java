@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import java.util.List;
@@ -22,11 +22,11 @@ class KeyContractTest {
 
     @Test
     void aPutCreatesWith201AndUpdatesWith200() {
-        Answer created = server.put("/v1/kv/put/a", "1");
+        Response created = server.put("/v1/kv/put/a", "1");
         assertThat(created.status()).isEqualTo(201);
         assertThat(created.json().path("key").asText()).isEqualTo("put/a");
         assertThat(created.json().path("version").asLong()).isEqualTo(1);
-        Answer updated = server.put("/v1/kv/put/a", "2");
+        Response updated = server.put("/v1/kv/put/a", "2");
         assertThat(updated.status()).isEqualTo(200);
         assertThat(updated.json().path("version").asLong()).isEqualTo(2);
         assertThat(updated.json().path("createRevision").asLong())
@@ -43,12 +43,12 @@ class KeyContractTest {
     @Test
     void aGetShowsTextAsTextAndOtherBytesAsBase64() {
         server.put("/v1/kv/get/text", "line\n\"quoted\" \\ ü 🛶 \u0001");
-        Answer text = server.get("/v1/kv/get/text");
+        Response text = server.get("/v1/kv/get/text");
         assertThat(text.json().path("value").asText()).isEqualTo("line\n\"quoted\" \\ ü 🛶 \u0001");
         assertThat(text.json().path("encoding").asText()).isEqualTo("utf8");
         assertThat(text.header("raft-consistency")).isEqualTo("linearizable");
         server.send("PUT", "/v1/kv/get/bytes", new byte[] {'a', (byte) 0xff, 0});
-        Answer bytes = server.get("/v1/kv/get/bytes");
+        Response bytes = server.get("/v1/kv/get/bytes");
         assertThat(bytes.json().path("value").asText()).isEqualTo("Yf8A");
         assertThat(bytes.json().path("encoding").asText()).isEqualTo("base64");
     }
@@ -65,7 +65,7 @@ class KeyContractTest {
         byte[] value = new byte[300_000];
         new java.util.Random(7).nextBytes(value);
         server.send("PUT", "/v1/kv/raw", value);
-        for (Answer answer : List.of(
+        for (Response answer : List.of(
                 server.get("/v1/kv/raw?raw"),
                 server.get("/v1/kv/raw?raw=true"),
                 server.get("/v1/kv/raw", "Accept", "application/octet-stream"))) {
@@ -80,7 +80,7 @@ class KeyContractTest {
     @Test
     void headIsGetWithoutTheBody() {
         server.put("/v1/kv/head", "12345");
-        Answer head = server.send("HEAD", "/v1/kv/head?raw", null);
+        Response head = server.send("HEAD", "/v1/kv/head?raw", null);
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.body()).isEmpty();
         assertThat(head.header("content-length")).isEqualTo("5");
@@ -137,7 +137,7 @@ class KeyContractTest {
             })
     void malformedPutIsRejectedAndNotApplied(String target) {
         long before = server.node.writes();
-        Answer answer = server.put(target, "x");
+        Response answer = server.put(target, "x");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.code()).isEqualTo("bad_request");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
@@ -159,7 +159,7 @@ class KeyContractTest {
     @Test
     void aKeyHasAtMost4096Bytes() {
         assertThat(server.put("/v1/kv/" + "k".repeat(4_096), "x").status()).isBetween(200, 201);
-        Answer tooLong = server.put("/v1/kv/" + "k".repeat(4_097), "x");
+        Response tooLong = server.put("/v1/kv/" + "k".repeat(4_097), "x");
         assertThat(tooLong.status()).isEqualTo(413);
         assertThat(tooLong.json().path("limit").asInt()).isEqualTo(4_096);
         assertThat(tooLong.json().path("actual").asInt()).isEqualTo(4_097);
@@ -171,7 +171,7 @@ class KeyContractTest {
     @Test
     void aValueHasAtMostOneMebibyte() {
         assertThat(server.send("PUT", "/v1/kv/big", new byte[1 << 20]).status()).isEqualTo(201);
-        Answer tooLarge = server.send("PUT", "/v1/kv/big", new byte[(1 << 20) + 1]);
+        Response tooLarge = server.send("PUT", "/v1/kv/big", new byte[(1 << 20) + 1]);
         assertThat(tooLarge.status()).isEqualTo(413);
         assertThat(tooLarge.code()).isEqualTo("too_large");
         assertThat(tooLarge.json().path("limit").asInt()).isEqualTo(1 << 20);
@@ -181,9 +181,9 @@ class KeyContractTest {
     @Test
     void preconditionsSupportCompareAndSetCreateOnlyAndUpdateOnly() {
         assertThat(server.put("/v1/kv/cas", "x", "If-Match", "*").status()).isEqualTo(412);
-        Answer created = server.put("/v1/kv/cas", "1", "If-None-Match", "*");
+        Response created = server.put("/v1/kv/cas", "1", "If-None-Match", "*");
         assertThat(created.status()).isEqualTo(201);
-        Answer again = server.put("/v1/kv/cas", "2", "If-None-Match", "*");
+        Response again = server.put("/v1/kv/cas", "2", "If-None-Match", "*");
         assertThat(again.status()).isEqualTo(412);
         assertThat(again.code()).isEqualTo("precondition_failed");
         assertThat(again.json().path("modRevision").asLong())
@@ -234,23 +234,23 @@ class KeyContractTest {
     void deleteReturnsTheNumberOfDeletedKeys() {
         server.put("/v1/kv/del", "x");
         assertThat(server.delete("/v1/kv/del").json().path("deleted").asInt()).isEqualTo(1);
-        Answer absent = server.delete("/v1/kv/del");
+        Response absent = server.delete("/v1/kv/del");
         assertThat(absent.status()).isEqualTo(200);
         assertThat(absent.json().path("deleted").asInt()).isZero();
-        Answer gone = server.get("/v1/kv/del");
+        Response gone = server.get("/v1/kv/del");
         assertThat(gone.status()).isEqualTo(404);
         assertThat(gone.code()).isEqualTo("key_not_found");
     }
 
     @Test
     void anIdempotencyKeyAppliesAWriteOnce() {
-        Answer first = server.put("/v1/kv/once", "1", "Idempotency-Key", "order-17");
+        Response first = server.put("/v1/kv/once", "1", "Idempotency-Key", "order-17");
         server.put("/v1/kv/once", "2");
-        Answer retry = server.put("/v1/kv/once", "1", "Idempotency-Key", "order-17");
+        Response retry = server.put("/v1/kv/once", "1", "Idempotency-Key", "order-17");
         assertThat(retry.status()).isEqualTo(201);
         assertThat(retry.json()).isEqualTo(first.json());
         assertThat(server.get("/v1/kv/once").json().path("value").asText()).isEqualTo("2");
-        Answer reused = server.put("/v1/kv/once", "3", "Idempotency-Key", "order-17");
+        Response reused = server.put("/v1/kv/once", "3", "Idempotency-Key", "order-17");
         assertThat(reused.status()).isEqualTo(422);
         assertThat(reused.code()).isEqualTo("idempotency_key_reused");
         assertThat(server.put("/v1/kv/once", "3", "Idempotency-Key", "k".repeat(129))
@@ -262,11 +262,11 @@ class KeyContractTest {
 
     @Test
     void writeGets409IfItsIdempotencyKeyMayHaveBeenEvicted() {
-        Answer first = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "57");
+        Response first = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "57");
         assertThat(first.status()).isEqualTo(201);
         assertThat(server.node.lastSince()).isEqualTo(57);
         server.node.loseOutcomes(Uncertainty.KEY_FORGOTTEN);
-        Answer late = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "58");
+        Response late = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "58");
         assertThat(late.status()).isEqualTo(409);
         assertThat(late.code()).isEqualTo("idempotency_key_forgotten");
         assertThat(late.json().path("outcome").asText()).isEqualTo("unknown");
@@ -285,14 +285,14 @@ class KeyContractTest {
     @Test
     void followerRedirectsWritesPreservingPathAndQuery() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
-        Answer answer = server.put("/v1/kv/a%2Fb//c?prev=true&timeout=2s", "x");
+        Response answer = server.put("/v1/kv/a%2Fb//c?prev=true&timeout=2s", "x");
         assertThat(answer.status()).isEqualTo(307);
         assertThat(answer.header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/kv/a%2Fb//c?prev=true&timeout=2s");
         assertThat(answer.code()).isEqualTo("not_leader");
         assertThat(answer.json().path("leader").asText()).isEqualTo("n2");
         assertThat(answer.header("raft-leader")).isEqualTo("n2");
         server.otherUrl = null;
-        Answer unknown = server.put("/v1/kv/a", "x");
+        Response unknown = server.put("/v1/kv/a", "x");
         assertThat(unknown.status()).isEqualTo(503);
         assertThat(unknown.code()).isEqualTo("no_leader");
         assertThat(unknown.header("retry-after")).isEqualTo("1");
@@ -302,7 +302,7 @@ class KeyContractTest {
     void writeToARemovedMemberFailsWithAnErrorSayingTheServerWasRemoved() {
         server.node.refuse(Refusal.NO_LEADER, null);
         server.removedBy = InProcessNode.OTHER;
-        Answer answer = server.put("/v1/kv/removed", "x");
+        Response answer = server.put("/v1/kv/removed", "x");
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.code()).isEqualTo("no_leader");
         assertThat(answer.json().path("detail").asText()).contains("n2 reports that this server was removed");
@@ -317,7 +317,7 @@ class KeyContractTest {
             names = {"SPACE_QUOTA", "NOT_KNOWN_TO_ALL"})
     void everyRejectionReportsNotAppliedWithTheRightStatus(Refusal refusal) {
         server.node.refuse(refusal, null);
-        Answer answer = server.put("/v1/kv/refused", "x");
+        Response answer = server.put("/v1/kv/refused", "x");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
         assertThat(answer.json().path("retryable").asBoolean()).isTrue();
         assertThat(answer.status())
@@ -340,10 +340,10 @@ class KeyContractTest {
         server.put("/v1/kv/lease", "x");
         assertThat(server.get("/v1/kv/lease?consistency=lease").header("raft-consistency"))
                 .isEqualTo("linearizable");
-        server.node.takeLease();
+        server.node.acquireReadLease();
         assertThat(server.get("/v1/kv/lease?consistency=lease").header("raft-consistency"))
                 .isEqualTo("lease");
-        Answer unknown = server.get("/v1/kv/lease?consistency=fresh");
+        Response unknown = server.get("/v1/kv/lease?consistency=fresh");
         assertThat(unknown.status()).isEqualTo(400);
         assertThat(unknown.json().path("detail").asText()).contains("linearizable, lease or stale");
     }
@@ -354,7 +354,7 @@ class KeyContractTest {
         String target = "/v1/kv/unknown/" + uncertainty;
         server.put(target, "0");
         server.node.loseOutcomes(uncertainty);
-        Answer plain = server.put(target, "1");
+        Response plain = server.put(target, "1");
         assertThat(plain.status()).isEqualTo(uncertainty == Uncertainty.COMMIT_TIMEOUT ? 504 : 503);
         assertThat(plain.json().path("outcome").asText()).isEqualTo("unknown");
         assertThat(plain.json().path("retryable").asBoolean()).isFalse();
@@ -382,8 +382,8 @@ class KeyContractTest {
 
     @Test
     void internalErrorReturns500WithUnknownOutcomeAndNoStackTrace() {
-        server.node.breakDown();
-        Answer write = server.put("/v1/kv/bug", "x");
+        server.node.throwOnCalls();
+        Response write = server.put("/v1/kv/bug", "x");
         assertThat(write.status()).isEqualTo(500);
         assertThat(write.json().path("outcome").asText()).isEqualTo("unknown");
         assertThat(write.text()).doesNotContain("IllegalState").doesNotContain("the test asked");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ class RangeContractTest {
                 "prefix=cursor/&cursor=" + cursor.substring(1),
                 "prefix=cursor/&cursor=B" + cursor.substring(1),
                 "prefix=cursor/&cursor=!")) {
-            Answer answer = server.get("/v1/kv?" + bad);
+            Response answer = server.get("/v1/kv?" + bad);
             assertThat(answer.status()).as(bad).isEqualTo(400);
         }
     }

@@ -4,7 +4,7 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,13 +15,13 @@ class LeaseContractTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();
 
-    private static Answer grant(String ttl) {
+    private static Response grant(String ttl) {
         return server.send("POST", "/v1/leases", utf8("{\"ttl\":\"" + ttl + "\"}"));
     }
 
     @Test
     void keysAreDeletedWithTheirLease() {
-        Answer granted = grant("30s");
+        Response granted = grant("30s");
         assertThat(granted.status()).isEqualTo(201);
         assertThat(granted.json().path("ttlMillis").asLong()).isEqualTo(30_000);
         long lease = granted.json().path("lease").asLong();
@@ -47,7 +47,7 @@ class LeaseContractTest {
 
     @Test
     void putWithATtlReturnsItsLeaseId() {
-        for (Answer written : new Answer[] {
+        for (Response written : new Response[] {
             server.put("/v1/kv/l/t?ttl=24h", "x"), server.send("POST", "/v1/kv/l/q/?ttl=1500ms", utf8("x"))
         }) {
             long lease = written.json().path("lease").asLong();
@@ -68,7 +68,7 @@ class LeaseContractTest {
     @ParameterizedTest
     @ValueSource(strings = {"ttl=1s&lease=7", "lease=0", "lease=x", "lease=", "ttl="})
     void putWithInvalidLeaseOrTtlParametersIsRejected(String query) {
-        Answer refused = server.put("/v1/kv/l/no?" + query, "x");
+        Response refused = server.put("/v1/kv/l/no?" + query, "x");
         assertThat(refused.status()).isEqualTo(400);
         assertThat(server.get("/v1/kv/l/no").status()).isEqualTo(404);
     }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
+import io.balsa.api.RawConnection;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
-import io.balsa.api.Wire;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,14 +22,14 @@ class LockContractTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();
 
-    private static Answer acquire(String target, String... headers) {
+    private static Response acquire(String target, String... headers) {
         return server.send("POST", "/v1/locks/" + target, utf8("{\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}"), headers);
     }
 
     /** Returns once the request has its place in the queue. */
-    private static CompletableFuture<Answer> waiting(String target, String... headers) {
+    private static CompletableFuture<Response> waiting(String target, String... headers) {
         int before = server.node.lockWaits();
-        CompletableFuture<Answer> answer = CompletableFuture.supplyAsync(() -> acquire(target, headers));
+        CompletableFuture<Response> answer = CompletableFuture.supplyAsync(() -> acquire(target, headers));
         awaitWaits(before + 1);
         return answer;
     }
@@ -38,7 +38,7 @@ class LockContractTest {
         await().pollInterval(Duration.ofMillis(1)).until(() -> server.node.lockWaits() == count);
     }
 
-    private static long fence(Answer held) {
+    private static long fence(Response held) {
         assertThat(held.status()).as(held.text()).isEqualTo(201);
         return held.json().path("fence").asLong();
     }
@@ -56,7 +56,7 @@ class LockContractTest {
         assertThat(holder.path("fence").asLong()).isEqualTo(fence);
         assertThat(holder.path("value").asText()).isEqualTo("10.0.0.7:80");
         assertThat(holder.path("remainingMillis").asLong()).isBetween(1L, 15_000L);
-        Answer refused = acquire("seen/a%20b");
+        Response refused = acquire("seen/a%20b");
         assertThat(refused.code()).isEqualTo("lock_held");
         assertThat(refused.json().path("holder").asLong()).isEqualTo(fence);
         assertThat(refused.json().path("value").asText()).isEqualTo("10.0.0.7:80");
@@ -67,8 +67,8 @@ class LockContractTest {
     @Test
     void waiterAcquiresTheLockAsSoonAsItIsReleased() throws Exception {
         long first = fence(acquire("wait"));
-        CompletableFuture<Answer> second = waiting("wait?wait=20s");
-        CompletableFuture<Answer> third = waiting("wait?wait=20s");
+        CompletableFuture<Response> second = waiting("wait?wait=20s");
+        CompletableFuture<Response> third = waiting("wait?wait=20s");
         release("wait", first);
         long next = fence(second.get());
         assertThat(next).isGreaterThan(first);
@@ -80,7 +80,7 @@ class LockContractTest {
     @Test
     void waiterLeavesTheQueueWhenItsWaitTimesOut() {
         long first = fence(acquire("patience"));
-        Answer late = acquire("patience?wait=50ms");
+        Response late = acquire("patience?wait=50ms");
         assertThat(late.code()).isEqualTo("lock_held");
         assertThat(late.json().has("lease")).isFalse();
         release("patience", first);
@@ -90,10 +90,10 @@ class LockContractTest {
     @Test
     void retriedAcquireKeepsItsQueuePosition() throws Exception {
         long first = fence(acquire("again"));
-        Answer late = acquire("again?wait=100ms", "Idempotency-Key", "me");
+        Response late = acquire("again?wait=100ms", "Idempotency-Key", "me");
         assertThat(late.code()).isEqualTo("lock_held");
-        CompletableFuture<Answer> behind = waiting("again?wait=20s");
-        CompletableFuture<Answer> repeated = waiting("again?wait=100ms", "Idempotency-Key", "me");
+        CompletableFuture<Response> behind = waiting("again?wait=20s");
+        CompletableFuture<Response> repeated = waiting("again?wait=100ms", "Idempotency-Key", "me");
         release("again", first);
         long held = fence(repeated.get());
         assertThat(held).isEqualTo(late.json().path("lease").asLong());
@@ -133,7 +133,7 @@ class LockContractTest {
 
     private static long queued(String name, String who) {
         byte[] request = utf8("{\"ttl\":\"60s\",\"value\":\"" + who + "\"}");
-        Answer place = server.send("POST", "/v1/locks/" + name + "?queue", request);
+        Response place = server.send("POST", "/v1/locks/" + name + "?queue", request);
         assertThat(place.status()).isEqualTo(202);
         return place.json().path("lease").asLong();
     }
@@ -141,14 +141,14 @@ class LockContractTest {
     @Test
     void queuedClientCanPollItsQueueEntryRepeatedly() throws Exception {
         long first = fence(acquire("queue"));
-        Answer queued = acquire("queue?queue");
+        Response queued = acquire("queue?queue");
         assertThat(queued.status()).isEqualTo(202);
         long place = queued.json().path("lease").asLong();
         String target = "/v1/locks/queue?place=" + place;
-        Answer late = server.get(target + "&wait=20ms");
+        Response late = server.get(target + "&wait=20ms");
         assertThat(late.code()).isEqualTo("lock_held");
         assertThat(late.json().path("holder").asLong()).isEqualTo(first);
-        CompletableFuture<Answer> waits = CompletableFuture.supplyAsync(() -> server.get(target + "&wait=20s"));
+        CompletableFuture<Response> waits = CompletableFuture.supplyAsync(() -> server.get(target + "&wait=20s"));
         release("queue", first);
         assertThat(waits.get().json().path("fence").asLong()).isEqualTo(place);
         assertThat(server.get(target).status()).isEqualTo(200);
@@ -167,21 +167,21 @@ class LockContractTest {
     @Test
     void leadershipLossAbortsPendingLockWaits() throws Exception {
         long first = fence(acquire("leader"));
-        CompletableFuture<Answer> unnamed = waiting("leader?wait=20s");
-        CompletableFuture<Answer> named = waiting("leader?wait=20s", "Idempotency-Key", "named");
+        CompletableFuture<Response> unnamed = waiting("leader?wait=20s");
+        CompletableFuture<Response> named = waiting("leader?wait=20s", "Idempotency-Key", "named");
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(unnamed.get().code()).isEqualTo("leader_changed");
         assertThat(unnamed.get().json().path("retryable").asBoolean()).isFalse();
         assertThat(named.get().json().path("retryable").asBoolean()).isTrue();
         server.node.heal();
         release("leader", first);
-        server.node.pass(40_000);
+        server.node.advanceLeaseTime(40_000);
     }
 
     @Test
     void disconnectedWaiterLeavesTheQueue() throws Exception {
         long first = fence(acquire("gone"));
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             String body = "{\"ttl\":\"15s\"}";
             int before = server.node.lockWaits();
             wire.send("POST /v1/locks/gone?wait=60s HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length()
@@ -189,7 +189,7 @@ class LockContractTest {
             awaitWaits(before + 1);
         }
         awaitWaits(0);
-        CompletableFuture<Answer> next = waiting("gone?wait=20s");
+        CompletableFuture<Response> next = waiting("gone?wait=20s");
         release("gone", first);
         release("gone", fence(next.get()));
     }
@@ -202,7 +202,7 @@ class LockContractTest {
         release("fenced%3D", old);
         long next = fence(acquire("fenced%3D"));
         byte[] txn = utf8("{\"then\":[{\"put\":{\"key\":\"f/a\",\"value\":\"2\"}}]}");
-        for (Answer refused : new Answer[] {
+        for (Response refused : new Response[] {
             server.put("/v1/kv/f/a", "2", "If-Fence", fence),
             server.put("/v1/kv/f/a", "2", "If-Fence", fence, "If-Match", "\"1\", \"2\""),
             server.put("/v1/kv/f/a?ttl=1s", "2", "If-Fence", fence, "Idempotency-Key", "late"),

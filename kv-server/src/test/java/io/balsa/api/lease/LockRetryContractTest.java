@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,7 +21,7 @@ class LockRetryContractTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();
 
-    private static Answer post(String target, String key) {
+    private static Response post(String target, String key) {
         return server.send(
                 "POST", target, "{\"ttl\":\"100s\"}".getBytes(StandardCharsets.UTF_8), "Idempotency-Key", key);
     }
@@ -31,7 +31,7 @@ class LockRetryContractTest {
                 server.send("POST", "/v1/locks/" + name, "{\"ttl\":\"3600s\"}".getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static long leaseOf(Answer answer) {
+    private static long leaseOf(Response answer) {
         return answer.json()
                 .required(answer.json().has("fence") ? "fence" : "lease")
                 .asLong();
@@ -43,7 +43,7 @@ class LockRetryContractTest {
 
     private static void passSeconds(int seconds) {
         for (int i = 0; i < seconds; i += 10) {
-            server.node.pass(10_000);
+            server.node.advanceLeaseTime(10_000);
         }
     }
 
@@ -61,7 +61,7 @@ class LockRetryContractTest {
         }
         long lease = leaseOf(post(target, target));
         passSeconds(90);
-        Answer retry = post(target, target);
+        Response retry = post(target, target);
         assertThat(retry.status()).isEqualTo(status);
         assertThat(leaseOf(retry)).isEqualTo(lease);
         assertThat(remaining(lease)).isEqualTo(100_000);
@@ -94,7 +94,7 @@ class LockRetryContractTest {
     @Test
     void waiterGetsAFullTtlWhenItAcquiresTheLock() throws Exception {
         long first = hold("during");
-        CompletableFuture<Answer> waiter =
+        CompletableFuture<Response> waiter =
                 CompletableFuture.supplyAsync(() -> post("/v1/locks/during?wait=40s", "during"));
         await().until(() -> server.node.lockWaits() == 1);
         passSeconds(80);
@@ -119,7 +119,7 @@ class LockRetryContractTest {
         long lease = leaseOf(server.send("POST", "/v1/locks/old?queue", body, headers));
         passSeconds(110);
 
-        Answer retry = server.send("POST", "/v1/locks/old?queue", body, headers);
+        Response retry = server.send("POST", "/v1/locks/old?queue", body, headers);
 
         assertThat(retry.status()).isEqualTo(202);
         assertThat(retry.json().path("ttlMillis").asLong()).isEqualTo(1_000);
@@ -134,20 +134,20 @@ class LockRetryContractTest {
         String name = reason.name();
         String lock = "/v1/locks/" + name;
         long first = hold(name);
-        CompletableFuture<Answer> waiter = CompletableFuture.supplyAsync(() -> post(lock + "?wait=60s", name));
+        CompletableFuture<Response> waiter = CompletableFuture.supplyAsync(() -> post(lock + "?wait=60s", name));
         await().atMost(Duration.ofMinutes(1)).until(() -> server.node.lockWaits() == 1);
         long entry =
                 server.get(lock + "?queue").json().requiredAt("/queue/0/lease").asLong();
         long later = leaseOf(post(lock + "?queue", name + "-later"));
 
         server.node.refuse(reason, reason == Refusal.NOT_LEADER ? InProcessNode.OTHER : null);
-        Answer aborted = waiter.get();
+        Response aborted = waiter.get();
         server.node.heal();
         assertThat(aborted.json().path("outcome").asText()).isEqualTo("unknown");
         assertThat(aborted.json().path("retryable").asBoolean()).isTrue();
 
         assertThat(server.delete("/v1/leases/" + first).status()).isEqualTo(200);
-        Answer retry = post(lock + "?wait=60s", name);
+        Response retry = post(lock + "?wait=60s", name);
         assertThat(retry.status()).isEqualTo(201);
         assertThat(leaseOf(retry)).isEqualTo(entry);
         assertThat(server.get(lock + "?queue").json().findValuesAsText("lease")).containsExactly(String.valueOf(later));

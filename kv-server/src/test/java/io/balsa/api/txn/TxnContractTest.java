@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ class TxnContractTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();
 
-    private static Answer txn(String body, String... headers) {
+    private static Response txn(String body, String... headers) {
         return server.send("POST", "/v1/txn", utf8(body.replace('\'', '"')), headers);
     }
 
@@ -32,7 +32,7 @@ class TxnContractTest {
         String body = "{'if':[{'key':'t/a','modRevision':" + revision + "},{'key':'t/b','exists':false}],"
                 + "'then':[{'put':{'key':'t/a','value':'x'}},{'incr':{'key':'t/n','by':41}},{'get':{'key':'t/a'}},"
                 + "{'get':{'key':'t/none'}},{'delete':{'key':'t/none'}}],'else':[{'get':{'key':'t/a'}}]}";
-        Answer first = txn(body);
+        Response first = txn(body);
         assertThat(first.status()).isEqualTo(200);
         long next = revision + 1;
         assertThat(first.text().strip())
@@ -71,7 +71,7 @@ class TxnContractTest {
     void conditionsCompareKeysAndPrefixes(String condition, boolean holds) {
         server.put("/v1/kv/cmp/a", "a");
         server.put("/v1/kv/cmp/b", "é");
-        Answer answer = txn("{'if':[{" + condition + "}],'then':[]}");
+        Response answer = txn("{'if':[{" + condition + "}],'then':[]}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.json().path("succeeded").asBoolean()).isEqualTo(holds);
     }
@@ -89,7 +89,7 @@ class TxnContractTest {
         assertThat(first.at("/results/2/items").findValuesAsText("value")).containsExactly("a");
         assertThat(txn(body, "Idempotency-Key", "ranges").json()).isEqualTo(first);
 
-        Answer conflict = txn("{'then':[{'delete':{'prefix':'r/'}},{'put':{'key':'r/a','value':'b'}}]}");
+        Response conflict = txn("{'then':[{'delete':{'prefix':'r/'}},{'put':{'key':'r/a','value':'b'}}]}");
         assertThat(conflict.status()).isEqualTo(400);
         assertThat(conflict.text()).contains("is written twice");
     }
@@ -118,7 +118,7 @@ class TxnContractTest {
     @Test
     void incrementOfANonNumericValueAbortsTheTransaction() {
         server.put("/v1/kv/t/word", "one");
-        Answer refused = txn("{'then':[{'put':{'key':'t/new','value':'x'}},{'incr':{'key':'t/word'}}]}");
+        Response refused = txn("{'then':[{'put':{'key':'t/new','value':'x'}},{'incr':{'key':'t/word'}}]}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.code()).isEqualTo("not_a_number");
         assertThat(refused.json().path("outcome").asText()).isEqualTo("not_applied");
@@ -162,7 +162,7 @@ class TxnContractTest {
             })
     void validationErrorNamesTheOffendingElement(String body, String detail) {
         long before = server.node.writes();
-        Answer answer = txn(body);
+        Response answer = txn(body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail).doesNotContain("Exception");
         assertThat(server.node.writes()).isEqualTo(before);
@@ -184,7 +184,7 @@ class TxnContractTest {
         String get = "{'get':{'key':'t/limit'}}";
         String most = String.join(",", Collections.nCopies(entriesMax, get));
         assertThat(txn("{'then':[" + most + "]}").json().path("results")).hasSize(entriesMax);
-        Answer many = txn("{'else':[" + most + "," + get + "]}");
+        Response many = txn("{'else':[" + most + "," + get + "]}");
         assertThat(many.status()).isEqualTo(413);
         assertThat(many.json().path("limit").asInt()).isEqualTo(entriesMax);
         assertThat(server.send(
@@ -195,11 +195,11 @@ class TxnContractTest {
                         .path("limit")
                         .asInt())
                 .isEqualTo(limits.path("txnBytes").asInt());
-        Answer longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(4_097) + "'}}]}");
+        Response longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(4_097) + "'}}]}");
         assertThat(longKey.json().path("detail").asText())
                 .startsWith("then[0]: the key is 4097 bytes long; the limit is 4096");
         server.send("PUT", "/v1/kv/t/limit", new byte[1 << 20]);
-        Answer large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
+        Response large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
         assertThat(large.status()).isEqualTo(413);
         assertThat(large.json().path("limit").asInt())
                 .isEqualTo(limits.path("txnAnswerBytes").asInt());
@@ -208,7 +208,7 @@ class TxnContractTest {
     @Test
     void aTransactionThatIsSentAgainIsNotAppliedAgain() {
         String body = "{'then':[{'incr':{'key':'t/once'}}]}";
-        Answer first = txn(body, "Idempotency-Key", "t-once");
+        Response first = txn(body, "Idempotency-Key", "t-once");
         assertThat(txn(body, "Idempotency-Key", "t-once").text()).isEqualTo(first.text());
         assertThat(txn(body, "Idempotency-Key", "t-late", "Idempotency-Since", "57")
                         .status())
@@ -244,7 +244,7 @@ class TxnContractTest {
 
     @Test
     void exceededQuotaAllowsOnlyTransactionsThatAddNoData() {
-        server.shortage = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 100, 101);
         assertThat(txn("{'then':[{'delete':{'key':'t/x'}}]}").status()).isEqualTo(200);
         assertThat(txn("{'then':[{'incr':{'key':'t/x'}}]}").status()).isEqualTo(507);
         assertThat(server.send("POST", "/v1/kv/t/", utf8("x")).status()).isEqualTo(507);
@@ -253,14 +253,14 @@ class TxnContractTest {
     @Test
     void valuesAppendedUnderAPrefixGetSequentialKeysAndAreListedInOrder() {
         for (String value : new String[] {"one", "two"}) {
-            Answer added = server.send("POST", "/v1/kv/queue%20%C3%BC/", utf8(value));
+            Response added = server.send("POST", "/v1/kv/queue%20%C3%BC/", utf8(value));
             assertThat(added.status()).isEqualTo(201);
             String key = added.json().path("key").asText();
             assertThat(key).matches("queue ü/[0-9]{20}").endsWith(added.header("kv-revision"));
             assertThat(server.get(added.header("location")).json().path("value").asText())
                     .isEqualTo(value);
         }
-        Answer named = server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3");
+        Response named = server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3");
         assertThat(server.get(named.header("location")).json().path("value").asText())
                 .isEqualTo("three");
         assertThat(server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3")
@@ -277,7 +277,7 @@ class TxnContractTest {
         assertThat(most).isEqualTo(4_076);
         assertThat(server.send("POST", "/v1/kv/" + "p".repeat(most), utf8("x")).status())
                 .isEqualTo(201);
-        Answer longer = server.send("POST", "/v1/kv/" + "p".repeat(most + 1), utf8("x"));
+        Response longer = server.send("POST", "/v1/kv/" + "p".repeat(most + 1), utf8("x"));
         assertThat(longer.status()).isEqualTo(413);
         assertThat(longer.json().path("limit").asInt()).isEqualTo(most);
         assertThat(server.send("POST", "/v1/kv/", utf8("x")).status()).isEqualTo(400);

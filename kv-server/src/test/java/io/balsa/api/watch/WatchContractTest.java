@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.EventReader;
+import io.balsa.api.RawConnection;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Answer;
-import io.balsa.api.Wire;
+import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import io.balsa.watch.CheckedWatcher;
 import io.balsa.watch.Selection;
@@ -125,7 +125,7 @@ class WatchContractTest {
             assertThat(held.path("fence").asLong()).isEqualTo(first);
             assertThat(held.path("value").asText()).isEqualTo("n7");
             assertThat(events.next(1).get(0)).startsWith("progress ");
-            server.node.pass(2_010);
+            server.node.advanceLeaseTime(2_010);
             JsonNode expired = data(events);
             assertThat(expired.path("type").asText()).isEqualTo("delete");
             assertThat(expired.path("expired").asBoolean()).isTrue();
@@ -137,7 +137,7 @@ class WatchContractTest {
                     .asLong();
             assertThat(data(events).path("fence").asLong()).isEqualTo(next);
         }
-        server.node.pass(2_010);
+        server.node.advanceLeaseTime(2_010);
     }
 
     private static JsonNode data(EventReader events) {
@@ -165,7 +165,7 @@ class WatchContractTest {
             assertThat(events.next(1).get(0)).startsWith("put ").endsWith(" lost=x+");
             assertThat(events.next(1).get(0)).startsWith("progress ");
         }
-        Answer poll = server.get("/v1/watch?key=lost&from=1000000&wait=5s");
+        Response poll = server.get("/v1/watch?key=lost&from=1000000&wait=5s");
         assertThat(poll.status()).isEqualTo(410);
         assertThat(poll.code()).isEqualTo("compacted");
         assertThat(poll.json().path("oldest").asLong()).isPositive();
@@ -191,7 +191,7 @@ class WatchContractTest {
     void idleWatchReceivesProgressEvents() {
         try (EventReader events = new EventReader(server, "/v1/watch?key=silent")) {
             String first = events.next(1).get(0);
-            server.node.laterMillis.addAndGet(WatchLoop.PROGRESS_INTERVAL_MILLIS * 6 / 5);
+            server.node.clockOffsetMillis.addAndGet(WatchLoop.PROGRESS_INTERVAL_MILLIS * 6 / 5);
             assertThat(events.next(1)).containsExactly(first);
         }
     }
@@ -199,7 +199,7 @@ class WatchContractTest {
     @Test
     void longPollReturnsOnlyOnAMatchingChangeOrTimeout() throws Exception {
         long last = put("poll/a", "1");
-        try (Wire wire = new Wire(server.port)) {
+        try (RawConnection wire = new RawConnection(server.port)) {
             wire.send("GET /v1/watch?prefix=poll/&wait=20s HTTP/1.1\r\nHost: h\r\n\r\n");
             while (server.node.watches.size() == 0) {
                 Thread.onSpinWait();
@@ -208,7 +208,7 @@ class WatchContractTest {
             put("elsewhere", "1");
             long deleted = last + 2;
             server.delete("/v1/kv?prefix=poll/");
-            assertThat(wire.answer())
+            assertThat(wire.readResponse())
                     .endsWith("{\"events\":[{\"type\":\"delete\",\"revision\":" + deleted
                             + ",\"key\":\"poll/a\"}],\"next\":" + (deleted + 1) + "}\n");
         }
@@ -242,7 +242,7 @@ class WatchContractTest {
 
     @Test
     void headRequestReturnsImmediatelyWithoutCreatingAWatch() {
-        Answer head = server.send("HEAD", "/v1/watch", null);
+        Response head = server.send("HEAD", "/v1/watch", null);
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("content-type")).isEqualTo("text/event-stream; charset=utf-8");
         assertThat(head.header("cache-control")).isEqualTo("no-store");

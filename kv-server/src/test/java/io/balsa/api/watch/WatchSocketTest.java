@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.api.EventReader;
+import io.balsa.api.RawConnection;
 import io.balsa.api.TestServer;
-import io.balsa.api.Wire;
 import io.balsa.http.HttpConfig;
 import io.vertx.core.Future;
 import java.io.BufferedInputStream;
@@ -98,7 +98,7 @@ class WatchSocketTest {
     @Test
     void shutdownSendsAFinalProgressEvent() throws Exception {
         try (EventReader events = new EventReader(server, "/v1/watch?key=a");
-                Wire poll = new Wire(server.port)) {
+                RawConnection poll = new RawConnection(server.port)) {
             assertThat(events.next(1)).containsExactly("progress 0");
             server.put("/v1/kv/b", "x");
             poll.send("GET /v1/watch?key=a&wait=60s HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -106,14 +106,14 @@ class WatchSocketTest {
             Future<Void> stopped = server.api.stop();
             assertThat(events.next(1)).containsExactly("progress 1");
             assertThat(events.next()).isNull();
-            assertThat(poll.answer()).endsWith("{\"events\":[],\"next\":2}\n");
+            assertThat(poll.readResponse()).endsWith("{\"events\":[],\"next\":2}\n");
             stopped.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
         }
     }
 
     @Test
     void longPollIsClosedWhenItsClientDisconnects() throws Exception {
-        try (Wire poll = new Wire(server.port)) {
+        try (RawConnection poll = new RawConnection(server.port)) {
             poll.send("GET /v1/watch?wait=60s HTTP/1.1\r\nHost: h\r\n\r\n");
             await().until(() -> server.node.watches.size() == 1);
         }

@@ -70,7 +70,7 @@ final class BackupCommandTest {
     @Test
     void backupFileIsVerifiedHasMode600AndIsOverwrittenOnlyWithForce() throws IOException {
         Path file = directory.resolve("all.backup");
-        terminal.answer(200, backup());
+        terminal.respond(200, backup());
         assertThat(terminal.run("backup", file.toString())).as(terminal.err()).isZero();
         assertThat(terminal.out()).contains(": wrote and verified ").endsWith(" bytes\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -83,12 +83,12 @@ final class BackupCommandTest {
 
     @Test
     void anUnavailableServerIsRetriedUntilTheTimeout() throws IOException {
-        terminal.answer(503, backup());
+        terminal.respond(503, backup());
         CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
                 () -> terminal.run("backup", directory.resolve("all.backup").toString(), "--timeout", "120s"));
         await().atMost(Duration.ofSeconds(100))
-                .until(() -> exit.isDone() || terminal.seen().size() > 2);
-        terminal.answer(200, backup());
+                .until(() -> exit.isDone() || terminal.requests().size() > 2);
+        terminal.respond(200, backup());
         assertThat(exit.join()).as(terminal.err()).isZero();
     }
 
@@ -96,7 +96,7 @@ final class BackupCommandTest {
     void truncatedBackupLeavesNoFile() throws IOException {
         byte[] whole = backup();
         for (int missing : new int[] {1, 4, 20, whole.length}) {
-            terminal.answer(200, Arrays.copyOf(whole, whole.length - missing));
+            terminal.respond(200, Arrays.copyOf(whole, whole.length - missing));
             assertThat(terminal.run("backup", directory.resolve("cut.backup").toString()))
                     .as("without the last %d bytes", missing)
                     .isNotZero();
@@ -117,7 +117,7 @@ final class BackupCommandTest {
         }) {
             Files.createFile(directory.resolve(name));
         }
-        terminal.answer(200, backup());
+        terminal.respond(200, backup());
         assertThat(terminal.run("backup", directory.toString(), "--keep", "2"))
                 .as(terminal.err())
                 .isZero();
@@ -132,7 +132,7 @@ final class BackupCommandTest {
     @Test
     void failedBackupDeletesNoOlderBackups() throws IOException {
         Files.createFile(directory.resolve("balsa-20200101T000000Z.backup"));
-        terminal.answer(200, new byte[0]);
+        terminal.respond(200, new byte[0]);
         assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isNotZero();
         assertThat(files()).isEqualTo(1);
         assertThat(terminal.run("backup", directory.toString(), "--keep", "0")).isEqualTo(2);
@@ -145,7 +145,7 @@ final class BackupCommandTest {
     void truncatedOrCorruptStreamExitsWith4() throws IOException {
         for (int length : new int[] {0, backup().length - 1, 1 << 20}) {
             terminal.clear();
-            terminal.answer(200, Arrays.copyOf(backup(), length));
+            terminal.respond(200, Arrays.copyOf(backup(), length));
             assertThat(terminal.run("backup", "-")).isEqualTo(4);
             assertThat(terminal.err()).contains("the backup cannot be used");
         }

@@ -40,7 +40,7 @@ final class ClusterCommandsTest {
 
     @Test
     void statusExitsWithFourWhenTheResponseIsNotFromABalsaServer() {
-        terminal.answer(200, "<html>It works!</html>");
+        terminal.respond(200, "<html>It works!</html>");
         assertThat(terminal.run("status")).isEqualTo(4);
         assertThat(table()).contains("HTTP 200, but the response is not from a Balsa server");
     }
@@ -53,7 +53,7 @@ final class ClusterCommandsTest {
                         + "\"lastApplied\":11,\"version\":\"0.1\",\"failureTolerance\":1,\"membershipRevision\":0,\"members\":["
                         + "{\"id\":\"n1\",\"role\":\"voter\",\"httpUrl\":\""
                         + terminal.url() + "\"},{\"id\":\"n2\",\"role\":\"voter\",\"httpUrl\":\"" + dead + "\"}]}";
-        terminal.answer(200, members);
+        terminal.respond(200, members);
         assertThat(terminal.run("status")).isZero();
         assertThat(table())
                 .hasLineCount(3)
@@ -66,9 +66,9 @@ final class ClusterCommandsTest {
         assertThat(terminal.execute("status", "--endpoints", dead)).isEqualTo(4);
         assertThat(table()).hasLineCount(2).contains("unreachable").contains(dead);
         terminal.clear();
-        terminal.answerOnce(members.replace(dead, terminal.url() + "/"));
-        terminal.answerOnce(members);
-        terminal.answerOnce(members.replace("\"role\":\"leader\"", "\"role\":\"follower\""));
+        terminal.respondOnce(members.replace(dead, terminal.url() + "/"));
+        terminal.respondOnce(members);
+        terminal.respondOnce(members.replace("\"role\":\"leader\"", "\"role\":\"follower\""));
         assertThat(terminal.run("status")).isZero();
     }
 
@@ -78,10 +78,10 @@ final class ClusterCommandsTest {
                 + "\"version\":\"0.1\",\"failureTolerance\":0,\"membershipRevision\":0,"
                 + "\"members\":[{\"id\":\"n1\",\"role\":\"voter\",\"httpUrl\":\"" + terminal.url()
                 + "\"}]";
-        terminal.answer(200, "{\"role\":\"leader\"," + base + "}");
+        terminal.respond(200, "{\"role\":\"leader\"," + base + "}");
         assertThat(terminal.run("status")).isZero();
         assertThat(table()).hasLineCount(2).contains("n1").contains("leader").contains(terminal.url());
-        terminal.answer(200, "{\"role\":\"candidate\"," + base + "}");
+        terminal.respond(200, "{\"role\":\"candidate\"," + base + "}");
         assertThat(terminal.run("status")).isEqualTo(4);
         assertThat(terminal.run("status", "-o", "json")).isEqualTo(4);
         assertThat(terminal.out()).contains("\"role\":\"candidate\"");
@@ -95,13 +95,13 @@ final class ClusterCommandsTest {
                 + "\"previousLeader\":\"n1\",\"leaderlessMillis\":187,\"durationMillis\":null,\"explanation\":\"" + told
                 + "\"";
         String unreachable = "\"unreachable\":[{\"node\":\"n3\",\"reason\":\"connection refused\"}]";
-        terminal.answer(200, "{\"elections\":[{" + election + "}]," + unreachable + "}");
+        terminal.respond(200, "{\"elections\":[{" + election + "}]," + unreachable + "}");
         assertThat(terminal.run("elections", "--limit", "3")).isZero();
-        assertThat(terminal.seen().toString()).contains("GET /v1/cluster/elections?limit=3");
+        assertThat(terminal.requests().toString()).contains("GET /v1/cluster/elections?limit=3");
         assertThat(terminal.out()).hasLineCount(2).contains("187 ms").contains(told);
         assertThat(terminal.err()).isEqualTo("balsa: n3 could not be queried: connection refused\n");
         terminal.clear();
-        terminal.answer(
+        terminal.respond(
                 200,
                 "{" + election + ",\"nodes\":[{\"node\":\"n2\",\"votes\":[{\"candidate\":\"n2\",\"voter\":\"n3\","
                         + "\"preVote\":false,\"granted\":true,\"reason\":\"voted for it\"}]}],\"unreachable\":[]}");
@@ -116,8 +116,8 @@ final class ClusterCommandsTest {
 
     @Test
     void membersAreShownAddedRemovedAndPromoted() {
-        terminal.answer(200, MEMBERS);
-        terminal.answerOnce("{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\"}");
+        terminal.respond(200, MEMBERS);
+        terminal.respondOnce("{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\"}");
         assertThat(terminal.run("member", "list")).isZero();
         assertThat(terminal.out()).startsWith("""
                         SERVER  ROLE     LEADS  LAG  RAFT  URL         HEALTH
@@ -136,7 +136,7 @@ final class ClusterCommandsTest {
         assertThat(terminal.run("member", "remove", "n4", "--if-revision", "0")).isZero();
         assertThat(terminal.run("member", "add", "n4")).isEqualTo(2);
         assertThat(terminal.run("member")).isEqualTo(2);
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly(
                         "GET /v1/status ",
                         "GET /v1/cluster ",
@@ -157,7 +157,7 @@ final class ClusterCommandsTest {
 
     @Test
     void leadershipIsTransferred() {
-        terminal.answer(200, "{\"leader\":\"n2\",\"leaderUrl\":null,\"term\":4,\"failureTolerance\":1}");
+        terminal.respond(200, "{\"leader\":\"n2\",\"leaderUrl\":null,\"term\":4,\"failureTolerance\":1}");
         assertThat(terminal.run("leader", "transfer", "n2")).isZero();
         assertThat(terminal.out()).isEqualTo("n2 is the leader\n");
         terminal.clear();

@@ -19,21 +19,21 @@ final class KeyCommandsTest {
 
     @Test
     void getPrintsTheValueAndANewline() {
-        terminal.answer(200, "{" + GREETING + ",\"value\":\"h\\u00e9llo\",\"encoding\":\"utf8\"}");
+        terminal.respond(200, "{" + GREETING + ",\"value\":\"h\\u00e9llo\",\"encoding\":\"utf8\"}");
         assertThat(terminal.run("get", "greeting")).isZero();
         assertThat(terminal.out()).isEqualTo("héllo\n");
     }
 
     @Test
     void getRawPrintsTheBytesAndNothingElse() {
-        terminal.answer(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
+        terminal.respond(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
         assertThat(terminal.run("get", "greeting", "--raw")).isZero();
         assertThat(terminal.outBytes()).containsExactly(0xff, 0, 1);
     }
 
     @Test
     void getAsJsonIncludesValueVersionAndRevisions() {
-        terminal.answer(200, "{" + GREETING + ",\"value\":\"a\\\"b\",\"encoding\":\"utf8\"}");
+        terminal.respond(200, "{" + GREETING + ",\"value\":\"a\\\"b\",\"encoding\":\"utf8\"}");
         assertThat(terminal.run("get", "greeting", "-o", "json")).isZero();
         assertThat(terminal.out())
                 .isEqualTo("{\"key\":\"greeting\",\"value\":\"a\\\"b\",\"encoding\":\"utf8\",\"version\":3,"
@@ -53,12 +53,12 @@ final class KeyCommandsTest {
         Path file = directory.resolve("value");
         Files.writeString(file, "from a file\n");
         terminal.type("from standard input\n");
-        terminal.answer(200, "{" + GREETING + "}");
+        terminal.respond(200, "{" + GREETING + "}");
         assertThat(terminal.run("put", "greeting", "from the argument")).isZero();
         assertThat(terminal.run("put", "greeting", "-")).isZero();
         assertThat(terminal.run("put", "greeting")).isZero();
         assertThat(terminal.run("put", "greeting", "--file", file.toString())).isZero();
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly(
                         "PUT /v1/kv/greeting from the argument",
                         "PUT /v1/kv/greeting from standard input\n",
@@ -72,17 +72,17 @@ final class KeyCommandsTest {
             throws IOException {
         Path note = directory.resolve("note");
         Files.writeString(note, "the content of a file");
-        terminal.answer(200, "{" + GREETING + "}");
+        terminal.respond(200, "{" + GREETING + "}");
         for (String value : List.of("@" + note, "@@handle", "\"quoted\"", " a b ", "${sys:user.dir}", "%n", "-5", "")) {
-            terminal.seen().clear();
+            terminal.requests().clear();
             assertThat(terminal.run("put", "greeting", value)).as(value).isZero();
-            assertThat(terminal.seen()).containsExactly("PUT /v1/kv/greeting " + value);
+            assertThat(terminal.requests()).containsExactly("PUT /v1/kv/greeting " + value);
         }
-        terminal.seen().clear();
+        terminal.requests().clear();
         assertThat(terminal.execute(
                         "put", "--endpoints", terminal.url(), "--timeout", "2m", "--", "greeting", "--note"))
                 .isZero();
-        assertThat(terminal.seen()).containsExactly("PUT /v1/kv/greeting --note");
+        assertThat(terminal.requests()).containsExactly("PUT /v1/kv/greeting --note");
     }
 
     @Test
@@ -100,11 +100,11 @@ final class KeyCommandsTest {
 
     @Test
     void putConditionsAreSentAsHeaders() {
-        terminal.answer(201, "{" + GREETING + "}");
+        terminal.respond(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "k", "v", "--if-revision", "57")).isZero();
         assertThat(terminal.run("put", "k", "v", "--create-only")).isZero();
         assertThat(terminal.run("put", "k", "v", "--update-only")).isZero();
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly(
                         "PUT /v1/kv/k v If-Match=\"57\"",
                         "PUT /v1/kv/k v If-None-Match=*",
@@ -114,7 +114,7 @@ final class KeyCommandsTest {
 
     @Test
     void putAsJsonIncludesVersionAndRevisions() {
-        terminal.answer(201, "{" + GREETING + "}");
+        terminal.respond(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "greeting", "v", "-o", "json")).isZero();
         assertThat(terminal.out())
                 .isEqualTo("{\"key\":\"greeting\",\"created\":true,\"version\":3,\"createRevision\":42,"
@@ -123,11 +123,11 @@ final class KeyCommandsTest {
 
     @Test
     void putWithATtlOrLeasePrintsTheLeaseId() {
-        terminal.answer(201, "{" + GREETING + "}");
+        terminal.respond(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "k", "v", "--ttl", "24h", "-o", "json")).isZero();
         assertThat(terminal.run("put", "k", "v", "--lease", "1233", "--create-only", "-o", "json"))
                 .isZero();
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly("PUT /v1/kv/k?ttl=86400s v", "PUT /v1/kv/k?lease=1233 v If-None-Match=*");
         assertThat(terminal.out().lines())
                 .satisfiesExactly(
@@ -137,19 +137,19 @@ final class KeyCommandsTest {
         assertThat(terminal.run("put", "k", "v", "--ttl", "30")).isEqualTo(2);
         assertThat(terminal.run("put", "k", "v", "--ttl", "999ms")).isEqualTo(2);
         assertThat(terminal.run("put", "k", "v", "--lease", "0")).isEqualTo(2);
-        assertThat(terminal.seen()).hasSize(2);
+        assertThat(terminal.requests()).hasSize(2);
         terminal.problem(404, "lease_not_found", "not_applied");
         assertThat(terminal.run("put", "k", "v", "--lease", "1233")).isEqualTo(1);
     }
 
     @Test
     void idempotencyKeyIsSentOnlyWithTheExactlyOnceFlag() {
-        terminal.answer(200, "{" + GREETING + ",\"deleted\":1}");
+        terminal.respond(200, "{" + GREETING + ",\"deleted\":1}");
         terminal.run("put", "k", "v", "--exactly-once");
         terminal.run("del", "k", "--exactly-once");
         terminal.run("put", "k", "v");
         terminal.run("del", "k");
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly(
                         "PUT /v1/kv/k v Idempotency-Key",
                         "DELETE /v1/kv/k  Idempotency-Key",
@@ -163,28 +163,28 @@ final class KeyCommandsTest {
         Files.write(file, new byte[(16 << 20) + 1]);
         assertThat(terminal.run("put", "k", "--file", file.toString())).isEqualTo(2);
         assertThat(terminal.err()).contains("large is larger than 16777216 bytes");
-        assertThat(terminal.seen()).isEmpty();
+        assertThat(terminal.requests()).isEmpty();
     }
 
     @Test
     void consistencyIsSentWithReadsAndBinaryValuesAreBase64InJson() {
-        terminal.answer(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
+        terminal.respond(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
         assertThat(terminal.run("get", "greeting", "--consistency", "stale", "-o", "json"))
                 .isZero();
-        assertThat(terminal.seen().get(0)).contains("consistency=stale");
+        assertThat(terminal.requests().get(0)).contains("consistency=stale");
         assertThat(terminal.out()).contains("\"value\":\"/wAB\",\"encoding\":\"base64\"");
     }
 
     @Test
     void delPrintsTheCountAndExitsWithOneForAMissingKey() {
-        terminal.answer(200, "{\"deleted\":1}");
+        terminal.respond(200, "{\"deleted\":1}");
         assertThat(terminal.run("del", "k")).isZero();
         assertThat(terminal.run("del", "k", "--if-revision", "57")).isZero();
         assertThat(terminal.run("del", "--prefix", "a/")).isZero();
-        terminal.answer(200, "{\"deleted\":0}");
+        terminal.respond(200, "{\"deleted\":0}");
         assertThat(terminal.run("del", "k")).isEqualTo(1);
         assertThat(terminal.run("del", "--prefix", "a/", "-o", "json")).isZero();
-        assertThat(terminal.seen().subList(0, 3))
+        assertThat(terminal.requests().subList(0, 3))
                 .containsExactly("DELETE /v1/kv/k ", "DELETE /v1/kv/k  If-Match=\"57\"", "DELETE /v1/kv?prefix=a%2F ");
         assertThat(terminal.out()).isEqualTo("deleted 1\ndeleted 1\ndeleted 1\n{\"deleted\":0}\n");
     }

@@ -16,7 +16,7 @@ final class ListCommandTest {
 
     @Test
     void listPrintsATableOrKeysOrJson() {
-        terminal.answer(
+        terminal.respond(
                 200, "{\"items\":[{" + GREETING + ",\"value\":\"two\\nlines\",\"encoding\":\"utf8\"}],\"more\":false}");
         assertThat(terminal.run("list", "--prefix", "g")).isZero();
         assertThat(terminal.out())
@@ -27,21 +27,21 @@ final class ListCommandTest {
         terminal.clear();
         assertThat(terminal.run("list", "--keys-only", "--output", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("{" + GREETING + "}\n");
-        assertThat(terminal.seen().get(0)).isEqualTo("GET /v1/kv?prefix=g&limit=500 ");
-        assertThat(terminal.seen().get(1)).isEqualTo("GET /v1/kv?limit=7&keys ");
+        assertThat(terminal.requests().get(0)).isEqualTo("GET /v1/kv?prefix=g&limit=500 ");
+        assertThat(terminal.requests().get(1)).isEqualTo("GET /v1/kv?limit=7&keys ");
     }
 
     @Test
     void prefixMayBeAParameter() {
-        terminal.answer(200, "{\"items\":[],\"more\":false}");
+        terminal.respond(200, "{\"items\":[],\"more\":false}");
         assertThat(terminal.run("list", "app")).isZero();
         assertThat(terminal.run("list", "app", "--prefix", "other")).isEqualTo(2);
-        assertThat(terminal.seen()).containsExactly("GET /v1/kv?prefix=app&limit=500 ");
+        assertThat(terminal.requests()).containsExactly("GET /v1/kv?prefix=app&limit=500 ");
     }
 
     @Test
     void binaryValueIsShownInHexadecimal() {
-        terminal.answer(
+        terminal.respond(
                 200, "{\"items\":[{" + GREETING + ",\"value\":\"/wA=\",\"encoding\":\"base64\"}],\"more\":false}");
         assertThat(terminal.run("list")).isZero();
         assertThat(terminal.out()).endsWith("  (binary, 2 bytes: ff00)\n");
@@ -50,27 +50,27 @@ final class ListCommandTest {
     @Test
     void jsonIncludesTheLeaseOfAKey() {
         String leased = "{" + GREETING + ",\"lease\":41}";
-        terminal.answer(200, "{\"items\":[" + leased + "],\"more\":false}");
+        terminal.respond(200, "{\"items\":[" + leased + "],\"more\":false}");
         assertThat(terminal.run("list", "--keys-only", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo(leased + "\n");
     }
 
     @Test
     void listFetchesPagesUntilItsLimitAndPrintsTheTableHeaderOnce() {
-        terminal.answerOnce(page("c1", "a", "b"));
-        terminal.answerOnce(page("c2", "c", "d"));
+        terminal.respondOnce(page("c1", "a", "b"));
+        terminal.respondOnce(page("c2", "c", "d"));
         assertThat(terminal.run("list", "--reverse", "--limit", "3")).isZero();
         assertThat(terminal.out()).hasLineCount(4).startsWith("KEY ").contains("\na ", "\nb ", "\nc ");
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .hasSize(2)
                 .allSatisfy(request -> assertThat(request).contains("reverse"));
-        assertThat(terminal.seen().get(0)).doesNotContain("cursor=");
-        assertThat(terminal.seen().get(1)).contains("cursor=c1");
+        assertThat(terminal.requests().get(0)).doesNotContain("cursor=");
+        assertThat(terminal.requests().get(1)).contains("cursor=c1");
     }
 
     @Test
     void longCellsAreTruncatedAndColumnsFitTheWidestCell() {
-        terminal.answer(
+        terminal.respond(
                 200,
                 "{\"items\":[{\"key\":\"long-key\",\"version\":1,\"createRevision\":1,\"modRevision\":1,\"value\":\""
                         + "x".repeat(81) + "\",\"encoding\":\"utf8\"},{\"key\":\"k\",\"version\":1,"
@@ -86,7 +86,7 @@ final class ListCommandTest {
 
     @Test
     void truncatedValueEndsAtACharacterBoundary() {
-        terminal.answer(
+        terminal.respond(
                 200,
                 page("c", "k").replace("\"v\"", "\"" + "x".repeat(79) + "😀y\"").replace("true", "false"));
         assertThat(terminal.run("list")).isZero();

@@ -16,11 +16,11 @@ final class LeaseCommandTest {
 
     @Test
     void grantPrintsTheLeaseId() {
-        terminal.answer(201, "{\"lease\":1233,\"ttlMillis\":30000}");
+        terminal.respond(201, "{\"lease\":1233,\"ttlMillis\":30000}");
         assertThat(terminal.run("lease", "grant", "30s")).isZero();
         assertThat(terminal.run("lease", "grant", "500m", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("1233\n{\"lease\":1233,\"ttlMillis\":30000000}\n");
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .containsExactly(
                         "POST /v1/leases {\"ttl\":\"30s\"} Idempotency-Key",
                         "POST /v1/leases {\"ttl\":\"30000s\"} Idempotency-Key");
@@ -28,7 +28,7 @@ final class LeaseCommandTest {
 
     @Test
     void getPrintsTheRemainingTime() {
-        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000,\"remainingMillis\":21999,\"keys\":1}");
+        terminal.respond(200, "{\"lease\":1233,\"ttlMillis\":30000,\"remainingMillis\":21999,\"keys\":1}");
         assertThat(terminal.run("lease", "get", "1233")).isZero();
         assertThat(terminal.run("lease", "get", "1233", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("""
@@ -39,39 +39,39 @@ final class LeaseCommandTest {
 
     @Test
     void getCapsTheRemainingTimeAtTheTtl() {
-        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":3010,\"keys\":0}");
+        terminal.respond(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":3010,\"keys\":0}");
         assertThat(terminal.run("lease", "get", "1233")).isZero();
         assertThat(terminal.out()).isEqualTo("expires in 3s (TTL 3s), with 0 keys\n");
     }
 
     @Test
     void revokePrintsTheNumberOfDeletedKeys() {
-        terminal.answer(200, "{\"deleted\":2,\"revision\":60}");
+        terminal.respond(200, "{\"deleted\":2,\"revision\":60}");
         assertThat(terminal.run("lease", "revoke", "1233")).isZero();
         assertThat(terminal.run("lease", "revoke", "1233", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("revoked the lease and deleted 2 keys\n{\"lease\":1233,\"deleted\":2}\n");
-        assertThat(terminal.seen()).containsOnly("DELETE /v1/leases/1233  Idempotency-Key");
+        assertThat(terminal.requests()).containsOnly("DELETE /v1/leases/1233  Idempotency-Key");
     }
 
     @Test
     void keepaliveOnceRenewsOnceWithoutRevoking() {
-        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000}");
+        terminal.respond(200, "{\"lease\":1233,\"ttlMillis\":30000}");
         assertThat(terminal.run("lease", "keepalive", "1233", "--once")).isZero();
         assertThat(terminal.out()).isEqualTo("lease 1233 was renewed\n");
-        assertThat(terminal.seen()).containsExactly("POST /v1/leases/1233/keepalive ");
+        assertThat(terminal.requests()).containsExactly("POST /v1/leases/1233/keepalive ");
     }
 
     @Test
     void keepaliveRenewsUntilTheLeaseIsLostAndExitsWithOne() {
-        terminal.answer(200, "{}"); // Of a server that has lost its mind: it is asked again.
-        terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
-        terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
+        terminal.respond(200, "{}"); // Of a server that has lost its mind: it is asked again.
+        terminal.respondOnce("{\"lease\":1233,\"ttlMillis\":1500}");
+        terminal.respondOnce("{\"lease\":1233,\"ttlMillis\":1500}");
         assertThat(terminal.run("lease", "keepalive", "1233")).isEqualTo(1);
         assertThat(terminal.out()).isEqualTo("lease 1233 will be renewed until you press Ctrl-C\n");
         assertThat(terminal.err())
                 .startsWith("balsa: lease 1233 is lost: the lease was not renewed within 1000 ms")
                 .hasLineCount(1);
-        assertThat(terminal.seen()).hasSizeGreaterThan(3);
+        assertThat(terminal.requests()).hasSizeGreaterThan(3);
     }
 
     @Test
@@ -88,10 +88,10 @@ final class LeaseCommandTest {
     @Test
     void changingALeaseOfTheEtcdPortNamesTheEtcdctlCommand() {
         String missing = "{\"code\":\"lease_not_found\",\"outcome\":\"not_applied\"}";
-        terminal.answer(200, "{\"lease\":255,\"ttlMillis\":9000,\"remainingMillis\":2000,\"keys\":0}");
-        terminal.answerOnce(404, missing);
+        terminal.respond(200, "{\"lease\":255,\"ttlMillis\":9000,\"remainingMillis\":2000,\"keys\":0}");
+        terminal.respondOnce(404, missing);
         assertThat(terminal.run("lease", "revoke", "255")).isEqualTo(1);
-        terminal.answerOnce(404, missing);
+        terminal.respondOnce(404, missing);
         assertThat(terminal.run("lease", "keepalive", "255")).isEqualTo(1);
         assertThat(terminal.err().lines())
                 .containsExactly(
@@ -101,7 +101,7 @@ final class LeaseCommandTest {
 
     @Test
     void listPrintsHexadecimalIdsOnRequest() {
-        terminal.answer(
+        terminal.respond(
                 200,
                 "{\"items\":[{\"lease\":255,\"ttlMillis\":9000,\"remainingMillis\":2000,\"keys\":0}],\"more\":false}");
         assertThat(terminal.run("lease", "list", "--hex")).isZero();
@@ -123,27 +123,27 @@ final class LeaseCommandTest {
                     .as(wrong.toString())
                     .isEqualTo(2);
         }
-        assertThat(terminal.seen()).isEmpty();
+        assertThat(terminal.requests()).isEmpty();
     }
 
     @Test
     void listFollowsTheCursorPastAnEmptyPage() {
-        terminal.answerOnce("{\"items\":[],\"more\":true,\"cursor\":\"7\"}");
+        terminal.respondOnce("{\"items\":[],\"more\":true,\"cursor\":\"7\"}");
         String item =
                 "{\"lease\":9,\"ttlMillis\":30000,\"remainingMillis\":2000,\"keys\":1,\"owner\":null,\"lock\":\"job\",\"waiting\":false}";
-        terminal.answer(200, "{\"items\":[" + item + "],\"more\":false}");
+        terminal.respond(200, "{\"items\":[" + item + "],\"more\":false}");
         assertThat(terminal.run("lease", "list", "--output", "json")).isZero();
         assertThat(terminal.out()).isEqualTo(item + "\n");
-        assertThat(terminal.seen().get(1)).contains("cursor=7");
+        assertThat(terminal.requests().get(1)).contains("cursor=7");
     }
 
     @Test
     void hexadecimalIdIsNotMistakenForAnotherLease() {
-        terminal.answer(200, "{\"deleted\":0,\"revision\":60}");
+        terminal.respond(200, "{\"deleted\":0,\"revision\":60}");
         for (String id : List.of("0000000000000010", "00000000000000ff", "1798534228198001")) {
             assertThat(terminal.run("lease", "revoke", id)).isZero();
         }
-        assertThat(terminal.seen())
+        assertThat(terminal.requests())
                 .map(request -> request.replaceAll(".*/| .*", ""))
                 .containsExactly("16", "255", "1798534228198001");
     }

@@ -114,7 +114,7 @@ class HistoryModelTest {
                     .withHistoryEntryBytes(entryBytesMax);
             machine = new KvStateMachine(state, ring, limits);
             steady = new KvStateMachine(new MemoryState(), new ChangeLog(1 << 10), limits);
-            model.revisionEnds = this::keepCopy;
+            model.onRevisionEnd = this::keepCopy;
         }
 
         Round withLargeValues() {
@@ -184,7 +184,7 @@ class HistoryModelTest {
                     if (kind < 50) {
                         yield new Command.Delete(hot, Precondition.NONE, false);
                     }
-                    yield kind < 100 ? commands.crowding(model.revision()) : commands.next(model.revision());
+                    yield kind < 100 ? commands.nearLeaseLimits(model.revision()) : commands.next(model.revision());
                 }
             };
         }

@@ -130,7 +130,7 @@ class KvModelTest {
                 if (step == 4 * round) {
                     upgrade(machine, model);
                 }
-                Command command = commands.crowding(model.revision());
+                Command command = commands.nearLeaseLimits(model.revision());
                 Outcome outcome = machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
                 assertThat(outcome)
                         .as("round %d, step %d: %s", round, step, command)
@@ -157,7 +157,7 @@ class KvModelTest {
             corrected.require(5);
             KvStateMachine machine = new KvStateMachine(new MemoryState(), ChangeListener.NONE, limits);
             for (int step = 0; step < 50; step++) {
-                Command command = commands.crowding(corrected.revision());
+                Command command = commands.nearLeaseLimits(corrected.revision());
                 if (machine.needsCorrectedRules(CommandCodec.encode(command))) {
                     upgrade(machine, corrected);
                 }

@@ -58,7 +58,7 @@ final class ModelAccess {
         return version5 ? turnedOff : !enabled && users.containsKey("operator");
     }
 
-    boolean isOn() {
+    boolean isEnabled() {
         return enabled;
     }
 
@@ -74,7 +74,7 @@ final class ModelAccess {
         return named == null ? tokens.get(credential) : named;
     }
 
-    void owns(long lease, @Nullable String user) {
+    void setOwner(long lease, @Nullable String user) {
         owners.compute(lease, (id, earlier) -> user);
     }
 
@@ -99,9 +99,9 @@ final class ModelAccess {
     }
 
     /** Returns whether the user may run the command. Ownership is not checked for a lease that no longer exists. */
-    boolean may(String user, Command command, ModelLeases existing) {
+    boolean isAllowed(String user, Command command, ModelLeases existing) {
         if (command instanceof Command.Idempotent once) {
-            return may(user, once.command(), existing);
+            return isAllowed(user, once.command(), existing);
         }
         if (command instanceof AccessCommand
                 || command instanceof HistoryCommand

@@ -89,7 +89,7 @@ final class ModelLeases {
         return has(lease) && get(lease).isKeyTtl && keysOf(lease).size() == 1;
     }
 
-    void addOfKey(long revision, long ttl) {
+    void addKeyTtl(long revision, long ttl) {
         ownKeys.put(revision, keysOf(revision).get(0));
         leases.put(revision, new Lease(revision, deadline(ttl), ttl, true, ByteBuffer.allocate(0)));
     }

@@ -45,7 +45,7 @@ final class ModelStore {
     private long revision;
 
     /** Runs after each revision of a command that creates several. */
-    Runnable revisionEnds = () -> {};
+    Runnable onRevisionEnd = () -> {};
 
     ModelStore(int attemptsMax) {
         this(attemptsMax, StateLimits.DEFAULT);
@@ -87,8 +87,8 @@ final class ModelStore {
     Outcome apply(Command command) {
         if (command instanceof Command.Authenticated authenticated) {
             String user = access.userOf(authenticated.caller());
-            boolean authEnabled = access.isOn();
-            if (authEnabled && (user == null || !access.may(user, authenticated.command(), leases))) {
+            boolean authEnabled = access.isEnabled();
+            if (authEnabled && (user == null || !access.isAllowed(user, authenticated.command(), leases))) {
                 return new Outcome.Denied(revision, user != null);
             }
             long before = revision;
@@ -96,11 +96,11 @@ final class ModelStore {
                     ? new Outcome.AccessChanged(revision, access.apply(change))
                     : applyAllowed(authenticated.command(), true, user);
             if (authEnabled && user != null && revision > before && leases.has(revision)) {
-                access.owns(revision, user);
+                access.setOwner(revision, user);
             }
             if (authenticated.command() instanceof LeaseCommand.GrantEtcd
                     && outcome instanceof Outcome.Granted granted) {
-                access.owns(granted.lease(), authEnabled ? user : null);
+                access.setOwner(granted.lease(), authEnabled ? user : null);
             }
             return outcome;
         }
@@ -110,7 +110,7 @@ final class ModelStore {
                 || command instanceof HistoryCommand.Stamp
                 || command instanceof HistoryCommand.AdvanceForEtcd
                 || command instanceof HistoryCommand.Freeze;
-        if (access.isOn() && !isInternal) {
+        if (access.isEnabled() && !isInternal) {
             return new Outcome.Denied(revision, false);
         }
         return command instanceof AccessCommand change
@@ -169,7 +169,7 @@ final class ModelStore {
 
     private void endRevision(long ended) {
         history.record(ended, keys);
-        revisionEnds.run();
+        onRevisionEnd.run();
     }
 
     private Outcome fenced(Command.Fenced fenced) {
@@ -198,7 +198,7 @@ final class ModelStore {
             long id = attached.lease() == 0 ? revision + 1 : attached.lease();
             Outcome outcome = applyToKeys(attached.command(), id);
             if (attached.lease() == 0 && outcome instanceof Outcome.Written written) {
-                leases.addOfKey(written.revision(), attached.ttlMillis());
+                leases.addKeyTtl(written.revision(), attached.ttlMillis());
             }
             return outcome;
         }

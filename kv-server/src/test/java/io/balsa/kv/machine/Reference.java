@@ -31,7 +31,7 @@ public final class Reference {
      */
     public Outcome apply(ByteBuffer command, Runnable onRevisionEnd) {
         try {
-            model.revisionEnds = onRevisionEnd;
+            model.onRevisionEnd = onRevisionEnd;
             return model.apply(CommandCodec.decode(command));
         } catch (MalformedCommandException malformed) {
             return new Outcome.Invalid(model.revision(), malformed.reason());
@@ -94,7 +94,7 @@ public final class Reference {
     }
 
     /** Returns whether this is the storage key of a user key. */
-    public static boolean isOfKeys(byte[] key) {
+    public static boolean isUserKey(byte[] key) {
         return key[0] == Tables.keysFrom(new byte[0])[0];
     }
 

@@ -2,7 +2,7 @@ package io.balsa.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.storage.state.FullAtTimes;
+import io.balsa.storage.state.FullDiskChannel;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ class LogPreallocatorTest {
         byte[] used = new byte[(int) USED_BYTES];
         Arrays.fill(used, (byte) 1);
         Path path = Files.write(directory.resolve("log"), used);
-        FullAtTimes file = new FullAtTimes(file(path));
+        FullDiskChannel file = new FullDiskChannel(file(path));
         try (LogPreallocator fill = new LogPreallocator(path, file, AHEAD_BYTES, () -> 0)) {
             fill.reserveStep(USED_BYTES);
             assertThat(file.writes).isZero();
@@ -78,7 +78,7 @@ class LogPreallocatorTest {
     void preallocationResumesAfterAFullDisk() throws IOException {
         AtomicLong nanos = new AtomicLong();
         Path path = directory.resolve("log");
-        FullAtTimes file = new FullAtTimes(file(path));
+        FullDiskChannel file = new FullDiskChannel(file(path));
         try (LogPreallocator fill = new LogPreallocator(path, file, AHEAD_BYTES, nanos::get)) {
             file.full = true;
             fill.preallocateInitial(USED_BYTES);

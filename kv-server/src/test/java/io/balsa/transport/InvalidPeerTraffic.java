@@ -8,12 +8,12 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /** Generates input that the Raft port must reject. It advertises no address, so the server never connects back. */
-public final class Strangers {
+public final class InvalidPeerTraffic {
     private final NodeId server;
     private final String clusterId;
     private final Random random;
 
-    public Strangers(NodeId server, String clusterId, Random random) {
+    public InvalidPeerTraffic(NodeId server, String clusterId, Random random) {
         this.server = server;
         this.clusterId = clusterId;
         this.random = random;

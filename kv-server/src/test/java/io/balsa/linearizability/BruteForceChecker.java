@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A brute-force oracle for small histories of one key. It tries every order, and every revision for each write with an
  * unknown outcome. It shares no code with {@link Register}, so it checks the model as well as the search.
  */
-final class EveryOrder {
+final class BruteForceChecker {
     private final List<Operation> operations;
     private final Set<State> visited = new HashSet<>();
 
@@ -23,7 +23,7 @@ final class EveryOrder {
         }
     }
 
-    private EveryOrder(List<Operation> operations) {
+    private BruteForceChecker(List<Operation> operations) {
         this.operations = operations;
     }
 
@@ -31,7 +31,7 @@ final class EveryOrder {
         if (operations.size() >= Integer.SIZE) {
             throw new IllegalArgumentException("too many operations: " + operations.size());
         }
-        return new EveryOrder(operations).search(new State(0, null, 0));
+        return new BruteForceChecker(operations).search(new State(0, null, 0));
     }
 
     private boolean search(State state) {

@@ -15,14 +15,14 @@ import java.util.Objects;
  * Runs a program with a preloaded C library that reports a different page size to LMDB. Real systems use 16 KiB
  * (Raspberry Pi 5, Apple silicon) and 64 KiB (some ARM and POWER servers).
  */
-final class OtherPages {
+final class PageSizeOverride {
     private final Path library;
 
     /** Compiles the library into {@code directory}, or skips the test if that fails. */
-    OtherPages(Path directory) throws IOException, InterruptedException {
+    PageSizeOverride(Path directory) throws IOException, InterruptedException {
         library = directory.resolve("page-size.so");
         Path source = directory.resolve("page-size.c");
-        try (InputStream lines = OtherPages.class.getResourceAsStream("/storage/page-size.c")) {
+        try (InputStream lines = PageSizeOverride.class.getResourceAsStream("/storage/page-size.c")) {
             Files.copy(Objects.requireNonNull(lines), source);
         }
         assumeTrue(

@@ -6,7 +6,7 @@ import java.util.Random;
 /**
  * Generates random HTTP requests that a server must reject. Most are malformed, and some have a failing precondition.
  */
-final class RefusedRequests {
+final class InvalidRequests {
     private static final String HOST = "Host: h\r\n";
     private static final String TXN =
             "{\"if\":[{\"key\":\"a\",\"version\":1}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}}]}";
@@ -16,7 +16,7 @@ final class RefusedRequests {
 
     private final Random random;
 
-    RefusedRequests(Random random) {
+    InvalidRequests(Random random) {
         this.random = random;
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Three servers that appear to be on separate hosts, because each uses a different loopback address for Raft. */
-final class SpreadCluster implements AutoCloseable {
+final class MultiHostCluster implements AutoCloseable {
     private static final int SIZE = 3;
 
     private final KvHttp kv = new KvHttp();
@@ -29,7 +29,7 @@ final class SpreadCluster implements AutoCloseable {
      * @param directory the parent of their data directories and logs
      * @param bug the bug to plant, or null
      */
-    SpreadCluster(Path directory, @Nullable PlantedBug bug) throws IOException {
+    MultiHostCluster(Path directory, @Nullable PlantedBug bug) throws IOException {
         int raftPort = Ports.free();
         String peers = IntStream.rangeClosed(1, SIZE)
                 .mapToObj(i -> "n" + i + "=127.0.0." + i + ":" + raftPort)
@@ -62,7 +62,7 @@ final class SpreadCluster implements AutoCloseable {
         return java;
     }
 
-    SpreadCluster awaitReady() {
+    MultiHostCluster awaitReady() {
         for (ServerProcess server : servers) {
             await("ready: " + server).atMost(Duration.ofMinutes(3)).until(() -> kv.isReady(server.http()));
         }
@@ -82,7 +82,7 @@ final class SpreadCluster implements AutoCloseable {
     }
 
     private void killAll() {
-        servers.stream().filter(ServerProcess::isAlive).forEach(ServerProcess::killSoon);
+        servers.stream().filter(ServerProcess::isAlive).forEach(ServerProcess::killAsync);
     }
 
     @Override

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * A raw socket server that sends the same response on every connection. Like Balsa, and unlike the JDK's HTTP server,
  * it sends a TLS alert when a handshake fails, and responds to input that is not HTTP.
  */
-final class OneAnswer implements AutoCloseable {
+final class FixedResponseServer implements AutoCloseable {
     private final ServerSocket socket;
     private final String response;
-    private final AtomicInteger answered = new AtomicInteger();
+    private final AtomicInteger responseCount = new AtomicInteger();
 
     /** @param tls the TLS settings, or null for plaintext */
-    OneAnswer(String response, @Nullable FakeTls tls) throws IOException {
+    FixedResponseServer(String response, @Nullable FakeTls tls) throws IOException {
         this.response = response;
         if (tls == null) {
             socket = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
@@ -31,7 +31,7 @@ final class OneAnswer implements AutoCloseable {
             SSLServerSocket secure = (SSLServerSocket)
                     tls.context().getServerSocketFactory().createServerSocket(0, 128, InetAddress.getLoopbackAddress());
             SSLParameters parameters = secure.getSSLParameters();
-            parameters.setNeedClientAuth(tls.wantsCertificate());
+            parameters.setNeedClientAuth(tls.requiresClientCertificate());
             parameters.setProtocols(new String[] {tls.protocol()});
             secure.setSSLParameters(parameters);
             socket = secure;
@@ -44,7 +44,7 @@ final class OneAnswer implements AutoCloseable {
             try (Socket connection = socket.accept()) {
                 InputStream in = connection.getInputStream();
                 if (in.read(new byte[4 << 10]) > 0) {
-                    answered.incrementAndGet();
+                    responseCount.incrementAndGet();
                     connection.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
                     connection.shutdownOutput();
                     in.transferTo(OutputStream.nullOutputStream()); // Unread input would cause a TCP reset.
@@ -59,8 +59,8 @@ final class OneAnswer implements AutoCloseable {
         return socket.getLocalPort();
     }
 
-    int answered() {
-        return answered.get();
+    int responseCount() {
+        return responseCount.get();
     }
 
     @Override

@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
 
 /** A raw socket connection, for sending requests that an HTTP client would not produce. */
-public final class Wire implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private final Socket socket;
 
-    public Wire(int port) throws IOException {
+    public RawConnection(int port) throws IOException {
         this(SocketFactory.getDefault(), port);
     }
 
-    Wire(SocketFactory sockets, int port) throws IOException {
+    RawConnection(SocketFactory sockets, int port) throws IOException {
         socket = sockets.createSocket();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
         socket.setSoTimeout(20_000);
@@ -26,7 +26,7 @@ public final class Wire implements AutoCloseable {
     }
 
     /** Connects from the given local address, so that the server sees a different client. */
-    Wire(String from, int port) throws IOException {
+    RawConnection(String from, int port) throws IOException {
         socket = new Socket();
         socket.bind(new InetSocketAddress(from, 0));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
@@ -34,22 +34,22 @@ public final class Wire implements AutoCloseable {
     }
 
     /** Sends text as ISO 8859-1, one byte per character. */
-    public Wire send(String latin1) throws IOException {
+    public RawConnection send(String latin1) throws IOException {
         return send(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    Wire send(byte[] bytes) throws IOException {
+    RawConnection send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         socket.getOutputStream().flush();
         return this;
     }
 
-    void endOfSending() throws IOException {
+    void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
 
     /** Reads one response, using its Content-Length. If the connection closes early, returns the bytes read so far. */
-    public String answer() throws IOException {
+    public String readResponse() throws IOException {
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         int length = -1;

@@ -21,14 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Fakes the other servers of a cluster. Each responds on a separate thread. */
-public final class TestOthers implements RemoteServers {
+public final class FakePeers implements RemoteServers {
     /** The peers' reports. A peer without an entry is unreachable. */
     public final Map<NodeId, String> reports = new ConcurrentHashMap<>();
 
     /** The node that receives forwarded writes. If null, the connection is lost before the response. */
     public volatile @Nullable InProcessNode leader;
 
-    public volatile @Nullable NodeId asked;
+    public volatile @Nullable NodeId forwardedTo;
 
     private final List<Runnable> held = new ArrayList<>();
     private boolean holding;
@@ -36,7 +36,7 @@ public final class TestOthers implements RemoteServers {
     private final ScheduledExecutorService thread = GlobalEventExecutor.INSTANCE;
     private final Node forwarding;
 
-    TestOthers(Node local) {
+    FakePeers(Node local) {
         forwarding = new ForwardingNode(local, thread, new StallGuard(Timeouts.STANDARD), this::connect, () -> true);
     }
 
@@ -77,7 +77,7 @@ public final class TestOthers implements RemoteServers {
     }
 
     private PeerLink connect(NodeId to) {
-        asked = to;
+        forwardedTo = to;
         return new TestLink(leader, thread);
     }
 
@@ -94,6 +94,6 @@ public final class TestOthers implements RemoteServers {
     void clear() {
         reports.clear();
         leader = null;
-        asked = null;
+        forwardedTo = null;
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A fake server that has the key {@code k}, rejects writes, and records each request's {@code traceparent} header. */
-final class OneKey implements AutoCloseable {
+final class SingleKeyServer implements AutoCloseable {
     private static final String FOUND =
             "{\"key\":\"k\",\"value\":\"v\",\"encoding\":\"utf8\",\"version\":1,\"createRevision\":1,\"modRevision\":1}";
     private static final String PRECONDITION_FAILED =
@@ -18,7 +18,7 @@ final class OneKey implements AutoCloseable {
     final List<String> traces = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
-    OneKey() throws IOException {
+    SingleKeyServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             String trace = exchange.getRequestHeaders().getFirst("traceparent");

@@ -9,12 +9,12 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
 /** A file channel whose positional writes fail with "No space left on device" while {@link #full} is set. */
-public final class FullAtTimes extends FileChannel {
+public final class FullDiskChannel extends FileChannel {
     private final FileChannel file;
     public boolean full;
     public int writes;
 
-    public FullAtTimes(FileChannel file) {
+    public FullDiskChannel(FileChannel file) {
         this.file = file;
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A watch listener that records each callback as a short string. */
-final class Heard implements WatchListener {
+final class RecordingListener implements WatchListener {
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
     @Override
