@@ -12,7 +12,7 @@
             [jepsen.balsa.net :as net]
             [jepsen.balsa.signals :as signals])
   (:import (clojure.lang ExceptionInfo)
-           (io.balsa.process ServerProcess)
+           (io.balsa.testkit ServerProcess)
            (java.io File IOException)
            (java.util.concurrent Semaphore)))
 

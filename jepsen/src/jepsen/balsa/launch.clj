@@ -8,7 +8,8 @@
             [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.net :as net])
-  (:import (io.balsa.process Ports ServerProcess)
+  (:import (io.balsa.process Ports)
+           (io.balsa.testkit ServerProcess)
            (java.nio.file Files)
            (java.nio.file.attribute PosixFilePermissions)))
 

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.signals
   "Pauses and resumes servers. A server can halt at any moment, for example on a planted bug. The checkers report that, so
   a signal that comes too late must not end the run."
-  (:import (io.balsa.process ServerProcess)))
+  (:import (io.balsa.testkit ServerProcess)))
 
 (defn- signal!
   "Calls send!, and returns whether the server was still there to receive the signal."

@@ -4,7 +4,7 @@
             [clojure.test :refer [deftest is]]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis])
-  (:import (io.balsa.process ServerProcess)
+  (:import (io.balsa.testkit ServerProcess)
            (java.io File)))
 
 (defn- signal!

@@ -6,7 +6,7 @@
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.launch :as launch]
             [jepsen.balsa.net :as net])
-  (:import (io.balsa.process ServerProcess)))
+  (:import (io.balsa.testkit ServerProcess)))
 
 (defn- server
   "A node's etcd process, not yet started. It serves the harness on the HTTP port, and the clients on the etcd port."

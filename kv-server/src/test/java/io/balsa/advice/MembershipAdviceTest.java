@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.advice.Operator.PrintedCommand;
 import io.balsa.advice.Operator.ReportedFinding;
-import io.balsa.process.KvHttp;
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
 import io.balsa.process.SlowDisk;
+import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

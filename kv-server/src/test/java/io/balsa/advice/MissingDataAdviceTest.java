@@ -7,7 +7,7 @@ import static io.balsa.advice.Operator.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.process.KvHttp;
+import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import java.net.URI;
 import java.nio.file.Path;

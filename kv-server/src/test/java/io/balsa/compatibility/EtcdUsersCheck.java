@@ -1,7 +1,7 @@
 package io.balsa.compatibility;
 
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;

@@ -2,7 +2,7 @@ package io.balsa.compatibility;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,6 +1,6 @@
 package io.balsa.compatibility;
 
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.balsa.compatibility;
 
-import io.balsa.process.KvHttp;
-import io.balsa.process.KvHttp.Item;
-import io.balsa.process.KvHttp.Outcome;
-import io.balsa.process.KvHttp.Response;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.KvHttp.Item;
+import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.KvHttp.Response;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

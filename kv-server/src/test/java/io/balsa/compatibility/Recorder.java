@@ -1,8 +1,8 @@
 package io.balsa.compatibility;
 
-import io.balsa.process.KvHttp;
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

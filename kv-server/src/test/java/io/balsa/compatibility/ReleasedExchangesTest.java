@@ -2,7 +2,7 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

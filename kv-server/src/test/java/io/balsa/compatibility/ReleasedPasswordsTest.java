@@ -3,7 +3,7 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
 import io.balsa.process.TcpProxy;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.balsa.faults;
 
-import io.balsa.process.KvHttp;
-import io.balsa.process.KvHttp.Item;
 import io.balsa.process.Ports;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.KvHttp.Item;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.balsa.faults;
 
-import io.balsa.process.KvHttp.Outcome;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 

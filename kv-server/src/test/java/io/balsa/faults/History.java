@@ -1,8 +1,8 @@
 package io.balsa.faults;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.balsa.process.KvHttp.Item;
-import io.balsa.process.KvHttp.Outcome;
+import io.balsa.testkit.KvHttp.Item;
+import io.balsa.testkit.KvHttp.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

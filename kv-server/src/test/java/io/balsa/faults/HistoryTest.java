@@ -3,8 +3,8 @@ package io.balsa.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.faults.History.Register;
-import io.balsa.process.KvHttp.Item;
-import io.balsa.process.KvHttp.Outcome;
+import io.balsa.testkit.KvHttp.Item;
+import io.balsa.testkit.KvHttp.Outcome;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

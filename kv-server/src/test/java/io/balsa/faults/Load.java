@@ -1,10 +1,10 @@
 package io.balsa.faults;
 
 import io.balsa.faults.History.Register;
-import io.balsa.process.KvHttp;
-import io.balsa.process.KvHttp.Outcome;
-import io.balsa.process.KvHttp.Response;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.KvHttp.Response;
+import io.balsa.testkit.ServerProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.balsa.faults;
 
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 
 /** Cuts the power of all servers simultaneously. */

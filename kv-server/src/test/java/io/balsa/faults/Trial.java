@@ -2,8 +2,8 @@ package io.balsa.faults;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.faults.History.Register;
-import io.balsa.process.KvHttp.Outcome;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,8 @@ import io.balsa.client.Held;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.UnauthenticatedException;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

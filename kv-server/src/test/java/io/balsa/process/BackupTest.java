@@ -11,6 +11,7 @@ import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

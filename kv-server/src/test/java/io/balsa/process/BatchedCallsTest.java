@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
 import io.balsa.client.PutResult;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

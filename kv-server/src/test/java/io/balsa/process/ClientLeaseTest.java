@@ -9,6 +9,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

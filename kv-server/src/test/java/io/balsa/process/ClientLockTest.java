@@ -9,6 +9,7 @@ import io.balsa.client.FenceLostException;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.client.LeaderElection;
+import io.balsa.testkit.ProcessCluster;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

@@ -8,6 +8,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Permit;
 import io.balsa.client.Semaphore;
+import io.balsa.testkit.ProcessCluster;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

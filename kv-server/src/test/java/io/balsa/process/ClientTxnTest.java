@@ -20,6 +20,8 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.TxnResult;
 import io.balsa.client.UnknownOutcomeException;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,6 +15,8 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.ClusterStatus;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,10 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Writers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

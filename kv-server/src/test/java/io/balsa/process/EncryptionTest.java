@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
+import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;
 import java.io.IOException;

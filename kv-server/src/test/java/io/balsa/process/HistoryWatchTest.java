@@ -9,6 +9,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

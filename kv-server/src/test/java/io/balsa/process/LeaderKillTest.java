@@ -2,6 +2,9 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Writers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

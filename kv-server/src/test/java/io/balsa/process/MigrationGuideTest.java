@@ -2,6 +2,8 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

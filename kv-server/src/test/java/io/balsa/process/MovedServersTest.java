@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.ClusterStatus;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

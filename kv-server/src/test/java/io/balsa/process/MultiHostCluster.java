@@ -3,6 +3,8 @@ package io.balsa.process;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.faults.PlantedBug;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

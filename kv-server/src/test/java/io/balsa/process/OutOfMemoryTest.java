@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.Main;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerJvm;
+import io.balsa.testkit.ServerProcess;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

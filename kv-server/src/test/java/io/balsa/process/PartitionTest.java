@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.SpaceQuotaException;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

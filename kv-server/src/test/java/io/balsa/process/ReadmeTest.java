@@ -2,6 +2,9 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerJvm;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;

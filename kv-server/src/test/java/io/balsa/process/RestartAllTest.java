@@ -1,5 +1,8 @@
 package io.balsa.process;
 
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Writers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

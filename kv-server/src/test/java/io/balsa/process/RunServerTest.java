@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.PutResult;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
 import io.balsa.faults.PlantedBug;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Signals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

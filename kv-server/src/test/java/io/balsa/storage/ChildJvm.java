@@ -1,6 +1,6 @@
 package io.balsa.storage;
 
-import io.balsa.process.ServerJvm;
+import io.balsa.testkit.ServerJvm;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.ListQuery;
-import io.balsa.process.ServerProcess;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

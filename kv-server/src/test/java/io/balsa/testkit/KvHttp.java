@@ -1,4 +1,4 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -43,8 +43,8 @@ public final class KvHttp {
         this(null);
     }
 
-    /** @param tls the context for {@code https} URLs, or null for the JVM's default */
-    KvHttp(@Nullable SSLContext tls) {
+    /** Creates a client with this context for {@code https} URLs, or with the JVM's default if it is null. */
+    public KvHttp(@Nullable SSLContext tls) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
         if (tls == null) {
@@ -73,7 +73,7 @@ public final class KvHttp {
     }
 
     /** Writes a key that must not exist yet. */
-    Outcome create(URI server, String key, String value) {
+    public Outcome create(URI server, String key, String value) {
         return write(request(server, "/v1/kv/" + key)
                 .header("If-None-Match", "*")
                 .PUT(HttpRequest.BodyPublishers.ofString(value))
@@ -91,7 +91,7 @@ public final class KvHttp {
     }
 
     /** Runs {@link #create} asynchronously. */
-    CompletableFuture<Outcome> createAsync(URI server, String key, String value) {
+    public CompletableFuture<Outcome> createAsync(URI server, String key, String value) {
         return CompletableFuture.supplyAsync(() -> create(server, key, value));
     }
 
@@ -159,7 +159,7 @@ public final class KvHttp {
      * Requests a lease read, and returns the consistency used: {@code lease}, {@code linearizable}, or empty if
      * rejected.
      */
-    String leaseReadConsistency(URI server, String key) throws IOException, InterruptedException {
+    public String leaseReadConsistency(URI server, String key) throws IOException, InterruptedException {
         HttpRequest request =
                 request(server, "/v1/kv/" + key + "?consistency=lease").build();
         return send(request, HttpResponse.BodyHandlers.discarding())
@@ -173,7 +173,7 @@ public final class KvHttp {
         return execute(request(server, path).build());
     }
 
-    Response post(URI server, String path, String body) throws IOException, InterruptedException {
+    public Response post(URI server, String path, String body) throws IOException, InterruptedException {
         return execute(request(server, path)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build());

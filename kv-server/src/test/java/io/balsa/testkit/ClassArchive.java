@@ -1,8 +1,9 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.process.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

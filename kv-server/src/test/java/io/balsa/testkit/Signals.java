@@ -1,13 +1,13 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import java.io.IOException;
 
 /** Sends signals with the shell's built-in {@code kill}: a minimal system has no such executable. */
-final class Signals {
+public final class Signals {
     private Signals() {}
 
     /** Sends a signal such as {@code STOP}, and returns whether the process was there to receive it. */
-    static boolean send(String name, long pid) throws IOException, InterruptedException {
+    public static boolean send(String name, long pid) throws IOException, InterruptedException {
         return new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pid)
                         .start()
                         .waitFor()

@@ -1,9 +1,11 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.testkit.LocalNode;
+import io.balsa.process.Ports;
+import io.balsa.process.SlowDisk;
+import io.balsa.process.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Assumptions;
  * A cluster of server processes n1, n2, … on 127.0.0.1. {@link #close} kills them and deletes their data, but keeps
  * their logs in {@code target/process-logs/NAME}.
  */
-final class ProcessCluster implements AutoCloseable {
+public final class ProcessCluster implements AutoCloseable {
     /** Generous, because startup can be very slow on a busy machine. */
     private static final Duration READY_MAX = Duration.ofMinutes(3);
 
@@ -82,7 +84,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a server that is not one of the initial members. */
-    ServerProcess startAnother(String id, String... arguments) throws IOException {
+    public ServerProcess startAnother(String id, String... arguments) throws IOException {
         int httpPort = Ports.free();
         if (!raftPorts.containsKey(id)) {
             raftPorts.put(id, Ports.free());
@@ -110,36 +112,36 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a server that waits to be added to this cluster. */
-    ServerProcess startJoining(String id) throws IOException {
+    public ServerProcess startJoining(String id) throws IOException {
         return startAnother(id, "--join", "--cluster-id", name);
     }
 
-    String raftAddress(String id) {
+    public String raftAddress(String id) {
         return "127.0.0.1:" + raftPorts.get(id);
     }
 
     /** Assigns a new Raft port, which the next {@link #startAnother} with this ID uses. */
-    void move(String id) throws IOException {
+    public void move(String id) throws IOException {
         raftPorts.put(id, Ports.free());
     }
 
-    Path dataOf(String id) {
+    public Path dataOf(String id) {
         return data.resolve(id);
     }
 
     /** Kills a server and removes it from {@link #servers}. */
-    void discard(ServerProcess server) {
+    public void discard(ServerProcess server) {
         server.kill();
         servers.remove(server.id());
     }
 
     /** Removes a server from {@link #servers} without stopping it. */
-    void forget(ServerProcess server) {
+    public void forget(ServerProcess server) {
         servers.remove(server.id());
     }
 
     /** Kills a server and deletes its data directory. */
-    void wipe(ServerProcess server) throws IOException {
+    public void wipe(ServerProcess server) throws IOException {
         server.kill();
         delete(dataOf(server.id()));
     }
@@ -163,12 +165,12 @@ final class ProcessCluster implements AutoCloseable {
      *
      * @param more additional options for {@code balsa server}
      */
-    static ProcessCluster start(String name, int size, String preset, String... more) throws IOException {
+    public static ProcessCluster start(String name, int size, String preset, String... more) throws IOException {
         return start(name, size, preset, false, List.of(more));
     }
 
     /** Three servers for a test that expects no election: their timeouts outlast the stalls of a busy machine. */
-    static ProcessCluster startSteady(String name, String... more) throws IOException {
+    public static ProcessCluster startSteady(String name, String... more) throws IOException {
         return start(
                 name,
                 3,
@@ -178,7 +180,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Like {@link #startSteady}, with a {@link TcpProxy} on every link between servers. */
-    static ProcessCluster startWithProxies(String name) throws IOException {
+    public static ProcessCluster startWithProxies(String name) throws IOException {
         return start(name, 3, "standard", true, List.of(LocalNode.STEADY));
     }
 
@@ -188,7 +190,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts servers that each have a healthy {@link ServerProcess#disk}. Skips the test where that is unsupported. */
-    static ProcessCluster startWithSlowDisks(String name, int size, String preset, String... more) throws IOException {
+    public static ProcessCluster startWithSlowDisks(String name, int size, String preset, String... more)
+            throws IOException {
         SlowDisk.unavailable().ifPresent(Assumptions::abort);
         ProcessCluster cluster = new ProcessCluster(name, size, preset, false, List.of(more));
         cluster.servers.forEach((id, server) -> server.useDisk(new SlowDisk(cluster.data.resolve(id + ".delay"))));
@@ -205,7 +208,7 @@ final class ProcessCluster implements AutoCloseable {
         return cluster;
     }
 
-    void startAll() throws IOException {
+    public void startAll() throws IOException {
         for (ServerProcess server : servers.values()) {
             if (!server.isAlive()) {
                 server.start();
@@ -216,7 +219,7 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    void awaitReady(ServerProcess server) {
+    public void awaitReady(ServerProcess server) {
         await("ready: " + server)
                 .atMost(READY_MAX)
                 .pollInterval(Duration.ofMillis(50))
@@ -226,24 +229,24 @@ final class ProcessCluster implements AutoCloseable {
                 });
     }
 
-    ServerProcess server(String id) {
+    public ServerProcess server(String id) {
         return Objects.requireNonNull(servers.get(id), id);
     }
 
-    List<ServerProcess> servers() {
+    public List<ServerProcess> servers() {
         return List.copyOf(servers.values());
     }
 
-    List<ServerProcess> othersThan(ServerProcess server) {
+    public List<ServerProcess> othersThan(ServerProcess server) {
         return servers.values().stream().filter(other -> other != server).toList();
     }
 
-    KvHttp kv() {
+    public KvHttp kv() {
         return kv;
     }
 
     /** Waits until one of the given servers reports the leader role, and returns it. */
-    ServerProcess awaitLeader(List<ServerProcess> among) {
+    public ServerProcess awaitLeader(List<ServerProcess> among) {
         ServerProcess[] found = new ServerProcess[1];
         await("a leader among " + among)
                 .atMost(READY_MAX)
@@ -261,17 +264,17 @@ final class ProcessCluster implements AutoCloseable {
         return found[0];
     }
 
-    ServerProcess awaitLeader() {
+    public ServerProcess awaitLeader() {
         return awaitLeader(servers());
     }
 
     /** Blocks traffic from {@code from} to {@code to}. Transport-level replies on that connection still arrive. */
-    void cut(ServerProcess from, ServerProcess to) {
+    public void cut(ServerProcess from, ServerProcess to) {
         proxy(from, to).cut(TcpProxy.Direction.FORWARD);
     }
 
     /** Blocks all traffic between a server and its peers, in both directions. */
-    void isolate(ServerProcess server) {
+    public void isolate(ServerProcess server) {
         for (ServerProcess other : othersThan(server)) {
             for (TcpProxy proxy : List.of(proxy(server, other), proxy(other, server))) {
                 proxy.cut(TcpProxy.Direction.FORWARD);
@@ -280,7 +283,7 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    void heal() {
+    public void heal() {
         proxies.values().forEach(TcpProxy::heal);
     }
 
@@ -289,7 +292,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Waits until all servers have applied the same revision, and returns it. Writes must have stopped. */
-    long awaitSameRevision() {
+    public long awaitSameRevision() {
         Map<String, @Nullable String> last = new TreeMap<>();
         await("the same revision everywhere: " + last)
                 .atMost(CONVERGED_MAX)
@@ -332,7 +335,7 @@ final class ProcessCluster implements AutoCloseable {
         delete(data);
     }
 
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(directory)) {
             files = walk.sorted(Comparator.reverseOrder()).collect(Collectors.toList());

@@ -1,5 +1,6 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
+import io.balsa.process.SlowDisk;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -23,8 +24,8 @@ public final class ServerProcess {
     private @Nullable Process process;
     private @Nullable SlowDisk disk;
 
-    /** @param arguments the arguments of {@code balsa server} */
-    ServerProcess(String id, int httpPort, List<String> arguments, Path log) {
+    /** Prepares a process that runs {@code balsa server} with these arguments. */
+    public ServerProcess(String id, int httpPort, List<String> arguments, Path log) {
         this(id, httpPort, java(), arguments, log);
     }
 
@@ -50,9 +51,9 @@ public final class ServerProcess {
     }
 
     /** The exit code and output of a {@code balsa} command. */
-    record Run(int exit, String output) {}
+    public record Run(int exit, String output) {}
 
-    static Run balsa(String subcommand, List<String> arguments) throws IOException, InterruptedException {
+    public static Run balsa(String subcommand, List<String> arguments) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command(java(), subcommand, arguments))
                 .redirectErrorStream(true)
                 .start();
@@ -64,7 +65,7 @@ public final class ServerProcess {
      * Writes a {@code balsa} launcher for the classes under test into {@code directory}, and adds that to the shell's
      * PATH.
      */
-    static void addBalsaToPath(ProcessBuilder shell, Path directory) throws IOException {
+    public static void addBalsaToPath(ProcessBuilder shell, Path directory) throws IOException {
         Path script = directory.resolve("balsa");
         Files.writeString(script, "#!/bin/sh\nexec '" + String.join("' '", java()) + "' \"$@\"\n");
         if (!script.toFile().setExecutable(true)) {
@@ -79,7 +80,7 @@ public final class ServerProcess {
     }
 
     /** Returns the server's output so far. */
-    String logged() throws IOException {
+    public String logged() throws IOException {
         return Files.readString(log.toPath());
     }
 
@@ -113,7 +114,7 @@ public final class ServerProcess {
     }
 
     /** Adds arguments for later starts. */
-    void addArguments(String... more) {
+    public void addArguments(String... more) {
         command.addAll(List.of(more));
     }
 
@@ -168,7 +169,7 @@ public final class ServerProcess {
         }
     }
 
-    void signal(String name) {
+    public void signal(String name) {
         try {
             if (!Signals.send(name, pid())) {
                 throw new AssertionError("kill -" + name + " " + id + " failed");

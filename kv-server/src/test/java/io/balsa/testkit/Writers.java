@@ -1,4 +1,4 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Threads that create unique keys as fast as possible, rotating through the servers, and record each write's outcome.
  */
-final class Writers implements AutoCloseable {
+public final class Writers implements AutoCloseable {
     static final String PREFIX = "load/";
 
     /** The initial pause after a rejected write. It avoids spinning, but is short compared with an election. */
@@ -55,7 +55,7 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    static Writers start(ProcessCluster cluster, int count) {
+    public static Writers start(ProcessCluster cluster, int count) {
         return new Writers(cluster, count);
     }
 
@@ -101,7 +101,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Waits until {@code more} additional writes are acknowledged. */
-    void awaitApplied(int more) {
+    public void awaitApplied(int more) {
         int target = applied.size() + more;
         awaited = true;
         await(more + " more acknowledged writes")
@@ -115,13 +115,13 @@ final class Writers implements AutoCloseable {
     }
 
     /** Sets the start time for {@link #awaitFirstAppliedSinceMark}. */
-    void mark() {
+    public void mark() {
         firstAppliedNanos.set(0);
         markNanos.set(System.nanoTime());
     }
 
     /** Returns the milliseconds from {@link #mark} to the first acknowledgement of a write that began after it. */
-    double awaitFirstAppliedSinceMark() {
+    public double awaitFirstAppliedSinceMark() {
         await("an acknowledged write")
                 .atMost(Duration.ofSeconds(30))
                 .pollDelay(Duration.ZERO)
@@ -143,7 +143,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Stops the load, and waits for the requests in flight. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
             thread.join();
@@ -155,7 +155,7 @@ final class Writers implements AutoCloseable {
      * Checks that all servers have the same data: acknowledged writes were applied exactly once, rejected ones never,
      * and those with an unknown outcome at most once. Call it after {@link #stop}.
      */
-    void verify(ProcessCluster cluster) throws IOException, InterruptedException {
+    public void verify(ProcessCluster cluster) throws IOException, InterruptedException {
         cluster.awaitSameRevision();
         Map<String, KvHttp.Item> content = null;
         for (ServerProcess server : cluster.servers()) {

@@ -1,4 +1,4 @@
-package io.balsa.process;
+package io.balsa.testkit;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The command line of a JVM that runs {@code balsa} from the classes under test. */
 public final class ServerJvm {
-    static final String JAVA =
+    public static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private ServerJvm() {}
