@@ -11,7 +11,7 @@
             [jepsen.balsa.recipes.bugs :as client-bugs]
             [jepsen.balsa.tests :as tests])
   (:import (io.balsa.bugs Bug Bug$Patch BugZoo)
-           (io.balsa.faults PlantedBug PlantedBug$Patch)
+           (io.balsa.tools.faults PlantedBug PlantedBug$Patch)
            (java.io ByteArrayOutputStream File)
            (javax.tools ToolProvider)))
 
@@ -23,7 +23,7 @@
   300)
 
 (def ^:private server-controls
-  "Which bug of io.balsa.bugs.BugZoo or io.balsa.faults.PlantedBug each workload must find, against which faults. Where
+  "Which bug of io.balsa.bugs.BugZoo or io.balsa.tools.faults.PlantedBug each workload must find, against which faults. Where
   one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
   [["a retry is applied again" "idempotency" []]
    ["a deposed leader serves reads without a quorum + a leader without a majority does not step down"

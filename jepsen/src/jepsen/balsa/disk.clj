@@ -2,7 +2,7 @@
   "Disks whose power can fail: each node has a file system in a file, which loses all that was not flushed. They are those of
   kv-server/faults, and need root and a loop device for each node."
   (:require [clojure.java.io :as io])
-  (:import (io.balsa.faults LoopDisk)
+  (:import (io.balsa.tools.faults LoopDisk)
            (java.io File IOException)))
 
 (defn close!

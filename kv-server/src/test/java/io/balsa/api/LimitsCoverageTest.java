@@ -2,7 +2,7 @@ package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.limits.Cases;
+import io.balsa.tools.limits.Cases;
 import org.junit.jupiter.api.Test;
 
 final class LimitsCoverageTest {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.process.Ports;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.FullDiskCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.balsa.compatibility;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.FullDiskCheck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,9 @@ package io.balsa.compatibility;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.Exchange;
+import io.balsa.testkit.compatibility.FullDiskCheck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

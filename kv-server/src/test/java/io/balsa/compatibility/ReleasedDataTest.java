@@ -3,6 +3,11 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.Directories;
+import io.balsa.testkit.compatibility.Exchange;
+import io.balsa.testkit.compatibility.HistoryCheck;
+import io.balsa.testkit.compatibility.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,10 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.ClusterExchanges;
+import io.balsa.testkit.compatibility.Exchange;
+import io.balsa.testkit.compatibility.Releases;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +47,7 @@ final class ReleasedExchangesTest {
 
     @ParameterizedTest
     @Tag("slow")
-    @MethodSource("io.balsa.compatibility.Releases#older")
+    @MethodSource("io.balsa.testkit.compatibility.Releases#older")
     void recordedRequestsOfEachReleaseGetCompatibleResponses(String commit) throws Exception {
         List<Exchange> recorded = Exchange.read(Releases.folder(commit).resolve("exchanges.http"));
         recorded.removeIf(exchange -> ADDED.contains(exchange.requestLine()));

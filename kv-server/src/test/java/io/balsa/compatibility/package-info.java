@@ -1,6 +1,6 @@
 /**
- * Checks that the current build can open the data of earlier releases, run in a cluster with them, and serve their
- * clients. {@code kv-server/compatibility} records each release's data and responses. The guarantees are in
+ * Checks that the current build can open the data of earlier releases and serve their clients.
+ * {@code kv-server/compatibility} records each release's data and responses. The guarantees are in
  * {@code docs/COMPATIBILITY.md}.
  */
 @NullMarked

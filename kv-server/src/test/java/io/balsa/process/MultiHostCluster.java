@@ -2,9 +2,9 @@ package io.balsa.process;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.faults.PlantedBug;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.tools.faults.PlantedBug;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

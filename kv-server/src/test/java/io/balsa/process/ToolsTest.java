@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
-import io.balsa.faults.PlantedBug;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Signals;
+import io.balsa.tools.faults.PlantedBug;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

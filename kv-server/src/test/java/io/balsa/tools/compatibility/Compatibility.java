@@ -1,0 +1,67 @@
+package io.balsa.tools.compatibility;
+
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.FullDiskCheck;
+import io.balsa.testkit.compatibility.Releases;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The entry point of {@code kv-server/compatibility}, for checks that need a released build. */
+public final class Compatibility {
+    private Compatibility() {}
+
+    /**
+     * Runs one check or recording.
+     *
+     * @param arguments the action, the released commit, its jar, the current jar, and an empty working directory
+     */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        String commit = arguments[1];
+        Build released = Build.of(commit, Path.of(arguments[2]));
+        Build current = Build.of("the current build", Path.of(arguments[3]));
+        Path work = Path.of(arguments[4]);
+        // Kill all servers on exit, even after a failure.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        if (arguments[0].equals("record")) {
+            record(released, work, Releases.folder(commit));
+        } else if (arguments[0].equals("full-disk")) {
+            FullDiskCheck.recoverFrom(released, current, work);
+            System.out.println("the full data directory was recovered");
+        } else {
+            upgrade(released, current, work);
+            if (Releases.hasVersion6(commit) && !Releases.hasVersion7(commit)) {
+                EtcdUsersCheck.run(released, Path.of(arguments[2]), current, work);
+                System.out.println(
+                        "passwords waited for the last server, and released clients kept a grant on one key");
+            }
+        }
+    }
+
+    private static void record(Build released, Path work, Path folder) throws IOException, InterruptedException {
+        Recorder recorder = new Recorder(released, Files.createDirectories(work));
+        recorder.recordExchanges(folder.resolve("exchanges.http"));
+        recorder.recordClusterExchanges(folder);
+        recorder.recordStopped(folder);
+        recorder.recordKilled(folder);
+        if (!Releases.hasOnlyKeys(released.name())) {
+            recorder.recordBackup(folder);
+        }
+    }
+
+    private static void upgrade(Build released, Build current, Path work) throws IOException, InterruptedException {
+        List<String> violations;
+        try (RollingUpgrade upgrade = new RollingUpgrade(released, current, Files.createDirectories(work))) {
+            violations = upgrade.run();
+        }
+        violations.stream().limit(20).forEach(System.out::println);
+        if (!violations.isEmpty()) {
+            System.out.println("FAILED: " + violations.size() + " violations");
+            System.exit(1);
+        }
+        System.out.println("nothing was lost, and no replacement was much slower than a restart without a change");
+    }
+}

@@ -1,0 +1,265 @@
+package io.balsa.tools.compatibility;
+
+import io.balsa.process.Ports;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.Directories;
+import io.balsa.testkit.compatibility.Exchange;
+import io.balsa.testkit.compatibility.HistoryCheck;
+import io.balsa.testkit.compatibility.Releases;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Upgrades three servers from a release to the current build under load. A rolling restart without an upgrade first
+ * measures the baseline write gap. One server is temporarily downgraded, and one server of each build is wiped, so that
+ * it needs a snapshot in the mixed cluster.
+ *
+ * <p>If the release has leases and locks, one of each is held throughout. History is enabled at the end, or is enabled
+ * and full from the start if the release supports it.
+ */
+final class RollingUpgrade implements AutoCloseable {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    /**
+     * The allowed noise in the write gap while a JVM starts on two cores. Incompatible servers cause a longer outage.
+     */
+    private static final long GAP_TOLERANCE_MILLIS = 2_000;
+
+    private final KvHttp http = new KvHttp();
+    private final Path work;
+    private final Build released;
+    private final Build current;
+    private final Map<Build, Map<String, ServerProcess>> servers;
+    private final Map<String, ServerProcess> running = new TreeMap<>();
+
+    RollingUpgrade(Build released, Build current, Path work) throws IOException {
+        this.work = work;
+        this.released = released;
+        this.current = current;
+        Map<String, Integer> raftPorts = new TreeMap<>();
+        Map<String, Integer> httpPorts = new TreeMap<>();
+        for (String id : IDS) {
+            raftPorts.put(id, Ports.free());
+            httpPorts.put(id, Ports.free());
+        }
+        String peers =
+                IDS.stream().map(id -> id + "=127.0.0.1:" + raftPorts.get(id)).collect(Collectors.joining(","));
+        servers = Map.of(released, new TreeMap<>(), current, new TreeMap<>());
+        servers.forEach((build, byId) -> {
+            for (String id : IDS) {
+                int httpPort = httpPorts.getOrDefault(id, 0);
+                int raftPort = raftPorts.getOrDefault(id, 0);
+                Path log = work.resolve(id + ".log");
+                byId.put(
+                        id,
+                        build.server(
+                                id,
+                                work.resolve(id),
+                                log,
+                                httpPort,
+                                raftPort,
+                                "--peers",
+                                peers,
+                                "--compact-entries",
+                                "100",
+                                "--compact-tail",
+                                "20"));
+            }
+        });
+    }
+
+    private record Step(String id, Build build, boolean isWiped) {}
+
+    /** Runs the upgrade, and returns the violations. */
+    List<String> run() throws IOException, InterruptedException {
+        for (String id : IDS) {
+            server(released, id).start();
+            running.put(id, server(released, id));
+        }
+        for (String id : IDS) {
+            awaitCaughtUp(id);
+        }
+        List<String> violations = new ArrayList<>();
+        HeldLock held = Releases.hasOnlyKeys(released.name()) ? null : new HeldLock(List.copyOf(running.values()));
+        Build.compactLogs(List.copyOf(running.values()));
+        LargeHistory history = Releases.hasVersion6(released.name()) ? new LargeHistory(server(released, "n1")) : null;
+        violations.addAll(writeAndReplay(history));
+        try (Load load = Load.start(List.copyOf(running.values()))) {
+            long baselineGap = 0;
+            for (String id : IDS) {
+                baselineGap = Math.max(baselineGap, replace(id, released, false, load));
+            }
+            List<Step> steps = List.of(
+                    new Step("n1", current, true),
+                    new Step("n2", current, false),
+                    new Step("n2", released, true),
+                    new Step("n2", current, false),
+                    new Step("n3", current, false));
+            for (Step step : steps) {
+                if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
+                    violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
+                }
+                long gap = replace(step.id(), step.build(), step.isWiped(), load);
+                if (gap > baselineGap + GAP_TOLERANCE_MILLIS) {
+                    violations.add("no write for " + gap + " ms as " + step.id() + " became "
+                            + step.build().name() + "; a restart without a change took " + baselineGap + " ms");
+                }
+                if (held != null) {
+                    held.verify();
+                }
+                violations.addAll(writeAndReplay(history));
+            }
+            violations.addAll(turnHistoryOn(history, load));
+            violations.addAll(writeAndReplay(history));
+            if (history != null) {
+                // History now omits large values. One server gets such changes in a snapshot, and must replay them.
+                violations.addAll(writeAndReplay(history));
+                replace("n2", current, true, load);
+                violations.addAll(writeAndReplay(history));
+            }
+            load.stop();
+            if (held != null) {
+                held.release();
+                System.out.println("a lease and a lock were held throughout, and the lock then passed to its waiter");
+            }
+            for (String id : IDS) {
+                awaitCaughtUp(id);
+                violations.addAll(load.violations(server(current, id)));
+                Map<String, String> status = http.status(server(current, id).http());
+                if (!"0".equals(status.get("setAsideStores")) || "0".equals(status.get("comparedIndex"))) {
+                    violations.add(id + " diverged, or its state was never compared: " + status);
+                }
+            }
+            System.out.println(
+                    load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
+                            + baselineGap + " ms at most");
+        }
+        violations.addAll(
+                Releases.hasVersion7(released.name())
+                        ? checkDowngradeNeedsRestore()
+                        : checkDowngradeIsRejected(history));
+        return violations;
+    }
+
+    /** Activates the newest command version, after checking that the upgrade alone has not ruled out a downgrade. */
+    private List<String> turnHistoryOn(@Nullable LargeHistory history, Load load)
+            throws IOException, InterruptedException {
+        List<String> violations = new ArrayList<>();
+        if (Releases.hasVersion7(released.name())) {
+            replace("n1", released, false, load);
+            violations.addAll(writeAndReplay(history));
+            replace("n1", current, false, load);
+        }
+        violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
+        return violations;
+    }
+
+    /** Checks that a release with the same formats restores a backup of the upgraded cluster, but cannot rejoin it. */
+    private List<String> checkDowngradeNeedsRestore() throws IOException, InterruptedException {
+        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
+        return checkStateIsRejected("uses commands of version 8");
+    }
+
+    private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
+        running.put("n1", server(released, "n1"));
+        return HistoryCheck.checkStateIsRejected(
+                server(current, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
+    }
+
+    private List<String> checkDowngradeIsRejected(@Nullable LargeHistory history)
+            throws IOException, InterruptedException {
+        List<String> violations = new ArrayList<>();
+        if (!Releases.hasOnlyKeys(released.name())) {
+            int format = history == null ? 2 : 3;
+            violations.addAll(
+                    HistoryCheck.checkBackupIsRejected(server(current, "n1"), released, current, work, format));
+        }
+        if (history != null) {
+            violations.addAll(checkStateIsRejected("was written in format 4"));
+        }
+        return violations;
+    }
+
+    private List<String> writeAndReplay(@Nullable LargeHistory history) throws IOException, InterruptedException {
+        return history == null ? List.of() : history.writeAndReplay(List.copyOf(running.values()));
+    }
+
+    private ServerProcess server(Build build, String id) {
+        Map<String, ServerProcess> byId = servers.getOrDefault(build, Map.of());
+        ServerProcess server = byId.get(id);
+        if (server == null) {
+            throw new IllegalArgumentException(id + " of " + build);
+        }
+        return server;
+    }
+
+    /**
+     * Restarts a server with the given build, and returns the longest gap between acknowledged writes in milliseconds.
+     */
+    private long replace(String id, Build build, boolean isWiped, Load load) throws IOException, InterruptedException {
+        load.takeGapMillis();
+        ServerProcess before = running.getOrDefault(id, server(build, id));
+        boolean wasLeader = "leader".equals(http.status(before.http()).get("role"));
+        long membership = membershipRevision(before);
+        int exit = before.terminate();
+        if (isWiped) {
+            Directories.delete(work.resolve(id));
+        }
+        ServerProcess after = server(build, id);
+        running.put(id, after);
+        Build.start(after);
+        if (isWiped) {
+            // A wiped server becomes a learner first. Until it knows that, it still lists itself as a voter.
+            Build.await(id + " sees its demotion", () -> membershipRevision(after) > membership);
+        }
+        awaitCaughtUp(id);
+        long gap = load.takeGapMillis();
+        System.out.println(id + (wasLeader ? ", the leader," : "") + " exited with " + exit + " and is " + build.name()
+                + " now" + (isWiped ? ", resynced from entry " + firstIndex(after) : "") + "; no write for " + gap
+                + " ms at most");
+        return gap;
+    }
+
+    private static long membershipRevision(ServerProcess server) throws IOException, InterruptedException {
+        Exchange cluster = Exchange.of("GET /v1/cluster", "").sendTo(server);
+        return Long.parseLong(cluster.field("membershipRevision"));
+    }
+
+    /** Returns the first log index, which is above 1 after a snapshot. */
+    private String firstIndex(ServerProcess server) {
+        return http.status(server.http()).getOrDefault("firstLogIndex", "?");
+    }
+
+    /** Waits until the cluster tolerates a failure again, as an operator must before restarting the next server. */
+    private void awaitCaughtUp(String id) throws IOException, InterruptedException {
+        ServerProcess server = running.getOrDefault(id, server(released, id));
+        Build.await(server + " is ready", () -> {
+            if (!server.isAlive()) {
+                throw new AssertionError(server + " exited with code " + server.awaitExit());
+            }
+            return http.isReady(server.http());
+        });
+        List<Exchange> request = List.of(Exchange.of("GET /v1/cluster", ""));
+        Build.await("all are voters", () -> {
+            String cluster = Exchange.replay(request, server).get(0).responseBody();
+            return cluster.contains("\"failureTolerance\":1") && !cluster.contains("\"learner\"");
+        });
+    }
+
+    @Override
+    public void close() {
+        for (ServerProcess server : running.values()) {
+            if (server.isAlive()) {
+                server.kill();
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.balsa.tools.faults;
+
+import io.balsa.testkit.ServerProcess;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Makes the leader's disk return errors. The leader must halt with a message, and the other servers must continue. */
+final class FailingDisk implements Scenario {
+    enum Cause {
+        IO_ERROR,
+        READ_ONLY
+    }
+
+    /** The allowed log growth after the fault. Proposed entries briefly count as appended before their write fails. */
+    private static final int ENTRIES_MAX = 100;
+
+    private final Cause cause;
+
+    FailingDisk(Cause cause) {
+        this.cause = cause;
+    }
+
+    @Override
+    public String name() {
+        return cause == Cause.IO_ERROR ? "io-error" : "read-only";
+    }
+
+    @Override
+    public String description() {
+        return cause == Cause.IO_ERROR
+                ? "the leader's flushes, or its writes, fail with EIO (strace): it halts with a message"
+                : "an error makes the leader's file system read-only: it halts with a message";
+    }
+
+    @Override
+    public List<String> requiredTools() {
+        return cause == Cause.IO_ERROR ? List.of("strace") : List.of("e2fsck");
+    }
+
+    @Override
+    public PlantedBug control() {
+        return PlantedBug.IGNORES_FAILED_COMMIT;
+    }
+
+    @Override
+    public String expectedControlFailure() {
+        return "fault ignored: ";
+    }
+
+    @Override
+    public void round(Trial trial, int number) throws IOException, InterruptedException {
+        Cluster cluster = trial.cluster();
+        trial.load().awaitAcknowledged(50);
+        ServerProcess leader = cluster.awaitLeader();
+        FaultyServer faulty = new FaultyServer(trial, leader);
+        if (cause == Cause.IO_ERROR) {
+            Process tracer = inject(leader, number % 2 == 0 ? "fdatasync" : "pwrite64");
+            try {
+                injectAndCheck(trial, leader, faulty, () -> {});
+            } finally {
+                tracer.destroy();
+                tracer.waitFor(10, TimeUnit.SECONDS);
+            }
+        } else {
+            injectAndCheck(trial, leader, faulty, cluster.disk(leader)::becomeReadOnly);
+        }
+        if (leader.isAlive()) {
+            leader.kill();
+        }
+        if (cause == Cause.READ_ONLY) {
+            cluster.disk(leader).repair();
+        }
+        cluster.startAll();
+        trial.load().awaitAcknowledged(50);
+    }
+
+    private static void injectAndCheck(Trial trial, ServerProcess leader, FaultyServer faulty, Trial.Fault fault)
+            throws IOException, InterruptedException {
+        if (trial.isControl()) {
+            fault.inject();
+        } else {
+            trial.injectAndMeasure(trial.cluster().othersThan(leader), () -> {
+                fault.inject();
+                Cluster.becomesTrue(10_000_000_000L, () -> !leader.isAlive());
+            });
+        }
+        faulty.awaitReaction(false, ENTRIES_MAX);
+    }
+
+    /** Attaches strace to the server, so that the system call fails with EIO until the returned process ends. */
+    private static Process inject(ServerProcess server, String call) throws IOException {
+        return new ProcessBuilder(
+                        "strace",
+                        "-f",
+                        "-qq",
+                        "-o",
+                        "/dev/null",
+                        "-p",
+                        String.valueOf(server.pid()),
+                        "-e",
+                        "trace=" + call,
+                        "-e",
+                        "inject=" + call + ":error=EIO")
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+}

@@ -1,0 +1,148 @@
+package io.balsa.tools.faults;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.tools.faults.History.Register;
+import io.balsa.tools.faults.Load.Read;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** Suspends the leader until another one is elected, and checks that it serves no stale reads when it resumes. */
+final class UnresponsiveLeader implements Scenario {
+    private static final int READS = 16;
+    private static final int WRITES_BETWEEN = 30;
+
+    /** The size of each write during the suspension. Catching up must take longer than handling a read. */
+    private static final int BYTES_BETWEEN = 128 << 10;
+
+    enum Cause {
+        PAUSED,
+        FROZEN
+    }
+
+    private final Cause cause;
+
+    UnresponsiveLeader(Cause cause) {
+        this.cause = cause;
+    }
+
+    @Override
+    public String name() {
+        return cause.name().toLowerCase(Locale.ROOT) + "-leader";
+    }
+
+    @Override
+    public String description() {
+        return cause == Cause.PAUSED
+                ? "the leader is paused (SIGSTOP), and has reads waiting when it resumes"
+                : "the leader's file system is frozen (fsfreeze), and it has reads waiting when it thaws";
+    }
+
+    @Override
+    public List<String> requiredTools() {
+        return cause == Cause.PAUSED ? List.of() : List.of("fsfreeze");
+    }
+
+    @Override
+    public PlantedBug control() {
+        return PlantedBug.LOCAL_READS;
+    }
+
+    @Override
+    public String expectedControlFailure() {
+        return "after resuming";
+    }
+
+    @Override
+    public void round(Trial trial, int number) throws IOException, InterruptedException {
+        Cluster cluster = trial.cluster();
+        trial.load().awaitAcknowledged(50);
+        ServerProcess old = cluster.awaitLeader();
+        List<ServerProcess> others = cluster.othersThan(old);
+        Register register = trial.writeNewKey(cluster.servers());
+        openConnections(trial, register, old);
+        try {
+            trial.injectAndMeasure(others, () -> stop(cluster, old));
+            ServerProcess successor = cluster.awaitLeader(others);
+            // Build a large backlog before the second write. Otherwise, on a busy machine, the old leader can catch up
+            // before it handles the first read.
+            for (int i = 0; i < WRITES_BETWEEN; i++) {
+                trial.writeNewKey(List.of(successor), BYTES_BETWEEN);
+            }
+            writeAgain(trial, register, successor);
+            List<CompletableFuture<Read>> reads = new ArrayList<>();
+            for (int i = 0; i < READS; i++) {
+                reads.add(Load.readAsync(cluster.kv(), register, old));
+            }
+            resume(cluster, old);
+            for (CompletableFuture<Read> read : reads) {
+                if (hasResult(trial, read, Read.WRONG)) {
+                    trial.history().violation("stale read after resuming: " + old + " led before " + successor.id());
+                }
+            }
+        } finally {
+            resume(cluster, old);
+        }
+        cluster.startAll();
+        trial.load().awaitAcknowledged(50);
+    }
+
+    private void stop(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
+        if (cause == Cause.PAUSED) {
+            server.pause();
+        } else {
+            cluster.disk(server).freeze();
+        }
+    }
+
+    private void resume(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
+        if (cause == Cause.PAUSED) {
+            server.resume();
+        } else {
+            cluster.disk(server).thaw();
+        }
+    }
+
+    /** Writes the key a second time. If the outcome is unknown, waits until a read confirms the write. */
+    private static void writeAgain(Trial trial, Register register, ServerProcess server) throws InterruptedException {
+        KvHttp kv = trial.cluster().kv();
+        Cluster.await("a second write of the key", () -> {
+            if (register.isOpen()) {
+                register.endWrite(kv.put(server.http(), register.key(), register.beginWrite()));
+            } else {
+                hasResult(trial, Load.readAsync(kv, register, server), Read.CORRECT);
+            }
+            return register.minVersion() == 2;
+        });
+    }
+
+    /** Opens the connections in advance, so that the reads are the first input that the resumed leader handles. */
+    private static void openConnections(Trial trial, Register register, ServerProcess server)
+            throws InterruptedException {
+        List<CompletableFuture<Read>> reads = new ArrayList<>();
+        for (int i = 0; i < READS; i++) {
+            reads.add(Load.readAsync(trial.cluster().kv(), register, server));
+        }
+        for (CompletableFuture<Read> read : reads) {
+            hasResult(trial, read, Read.CORRECT);
+        }
+    }
+
+    @CanIgnoreReturnValue
+    private static boolean hasResult(Trial trial, CompletableFuture<Read> read, Read expected)
+            throws InterruptedException {
+        try {
+            Read found = read.get();
+            trial.count("targeted reads " + found.name().toLowerCase(Locale.ROOT));
+            return found == expected;
+        } catch (ExecutionException noResponse) {
+            trial.count("targeted reads without a response");
+            return false;
+        }
+    }
+}
