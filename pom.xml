@@ -646,11 +646,11 @@
         <module>benchmarks/hosts</module>
       </modules>
     </profile>
-    <!-- All tests. -->
+    <!-- All tests, except those tagged "on-demand", which run only if -Dtest names them. -->
     <profile>
       <id>full</id>
       <properties>
-        <balsa.tags>!simulation</balsa.tags>
+        <balsa.tags>!simulation &amp; !on-demand</balsa.tags>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>

@@ -43,6 +43,6 @@ need_etcd() {
 # compare_with_etcd REQUESTS SEED [TEST]: compares three Balsa servers with the real etcd, and runs another test that needs it.
 compare_with_etcd() {
   need_etcd
-  maven_tests "EtcdComparison${3:+,$3}" -Dbalsa.etcd.home="${ETCD%/*}" \
+  maven_tests "EtcdComparisonTest${3:+,$3}" -Dbalsa.etcd.home="${ETCD%/*}" \
     -Dbalsa.etcd.requests="$1" -Dbalsa.etcd.seed="$2" -pl kv-server -am test
 }

@@ -1,4 +1,4 @@
-/** The long test of storage and recovery with real servers; see {@link StorageEndurance}. */
+/** The long test of storage and recovery with real servers; see {@link StorageEnduranceTest}. */
 @NullMarked
 package io.balsa.endurance;
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users and roles that are created on the etcd port of a real server. {@code EtcdComparison} compares the details with etcd. */
+/** Users and roles that are created on the etcd port of a real server. {@code EtcdComparisonTest} compares the details with etcd. */
 @Tag("slow")
 final class AuthManagementTest {
     private static final String APP = "system:etcd client";

@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run full-disks} runs it. */
-final class FullCluster {
+@Tag("on-demand")
+final class FullClusterTest {
     private static final int SIZE = 3;
 
     private final List<FullDiskCheck> disks = new ArrayList<>();

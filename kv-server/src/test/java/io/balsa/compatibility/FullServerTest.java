@@ -7,12 +7,14 @@ import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.FullDiskCheck;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run full-disks} runs them. */
-final class FullServer {
+@Tag("on-demand")
+final class FullServerTest {
     @Test
     @Timeout(600)
     void deletingTheNewestKeysOnAFullDiskLetsWritesResumeWithMvccHistoryDisabled(@TempDir Path work) throws Exception {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -48,13 +49,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares three Balsa servers with a real etcd. The name keeps it out of the Maven tiers, which have no etcd. System properties:
+ * Compares three Balsa servers with a real etcd. The tag keeps it out of the Maven tiers, which have no etcd. System properties:
  * {@code balsa.etcd.home} is the directory of etcd and etcdctl; {@code balsa.etcd.requests} and {@code balsa.etcd.seed} are optional.
  * The tests are ordered, because the first two need equal stores.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 1, unit = TimeUnit.HOURS)
-final class EtcdComparison {
+@Tag("on-demand")
+final class EtcdComparisonTest {
     private static final Path HOME =
             Path.of(Objects.requireNonNull(System.getProperty("balsa.etcd.home"), "set balsa.etcd.home"));
     private static final long SEED = Long.getLong("balsa.etcd.seed", 1);

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills, frees, kills and damages three servers on small disks for {@code -Dbalsa.minutes}. The seed determines each round's
  * load and fault, but not the timing. {@code .ci/run endurance} runs it.
  */
-final class StorageEndurance {
+@Tag("on-demand")
+final class StorageEnduranceTest {
     /** The proxy delays each block of up to 64 KiB, which limits the link to about 50 Mbit/s. */
     private static final long SLOW_LINK_MILLIS = 10;
 

@@ -27,16 +27,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Watches and waiting locks of etcd's Go client through restarts and outages, with the real etcdctl. The name keeps it out of the Maven
+ * Watches and waiting locks of etcd's Go client through restarts and outages, with the real etcdctl. The tag keeps it out of the Maven
  * tiers, which have no etcdctl. The system property {@code balsa.etcd.home} is its directory.
  */
 @Timeout(600)
-final class EtcdctlOutages {
+@Tag("on-demand")
+final class EtcdctlOutagesTest {
     private static final Path PROGRAM =
             Path.of(Objects.requireNonNull(System.getProperty("balsa.etcd.home"), "set balsa.etcd.home"), "etcdctl");
 
