@@ -160,7 +160,10 @@ final class SnapshotBugs {
                                 "a truncated backup is saved as complete",
                                 "75",
                                 "cli.admin.BackupCommandTest.truncatedBackupLeavesNoFile")
-                        .by("cli/admin/VerifiedBackup.java", "BackupReader.check(file)", "0"),
+                        .by(
+                                "cli/admin/VerifiedBackup.java",
+                                "BackupReader.check(file)",
+                                "java.nio.file.Files.size(file)"),
                 tested(
                                 "a reverse scan skips the long keys that share a chunk with its end",
                                 "76",
