@@ -26,7 +26,7 @@ import java.util.Map;
  */
 public record BackupHead(String cluster, long index, Instant time, int dataVersion) {
     /** The data version of each format, starting with format 1. */
-    private static final List<Integer> DATA_VERSIONS = List.of(5, 6, 7);
+    private static final List<Integer> DATA_VERSIONS = List.of(5, 6, 7, 8);
 
     private static final int BYTES_MAX = 4_096;
     private static final JsonFactory JSON = new JsonFactory();

@@ -8,7 +8,7 @@
  *   padding | SHA-256    only from the etcd port (see BackupTrailer)
  * </pre>
  *
- * <p>The format number is 2 if history has ever been on. Both formats have the same layout.
+ * <p>All formats have the same layout. Their number follows from {@link BackupHead#dataVersion}.
  *
  * <p>The first line is readable with {@code head -1}. Each chunk's checksum also covers all earlier chunks, the last
  * chunk counts the records, and the final zero marks the end, so truncation and corruption are detected.

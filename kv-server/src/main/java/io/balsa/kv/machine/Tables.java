@@ -6,6 +6,7 @@ import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.Role;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -347,11 +348,16 @@ public final class Tables {
     }
 
     /**
-     * Returns the oldest command version whose releases can maintain a state, but at least 5. It never decreases.
+     * Returns the oldest command version whose releases can maintain a state, but at least 5.
      *
      * @param exists tests whether the state has a record with a given key
      */
     public static int dataVersion(Predicate<byte[]> exists) {
+        // Older releases would deny the commands that a server proposes as this user.
+        if (exists.test(ACCESS_ON)
+                && !exists.test(accessRecord(USER, Role.OPERATOR.getBytes(StandardCharsets.US_ASCII)))) {
+            return CommandVersions.ACCESS_SEPARATION;
+        }
         if (exists.test(VERSION_7_DATA)) {
             return CommandVersions.LONG_KEYS;
         }

@@ -128,6 +128,16 @@ final class AccessEditTest {
     }
 
     @Test
+    void dataNeedsVersion8WhileAuthenticationLacksTheOperatorUser() {
+        setup().subList(0, 3).forEach(this::change);
+        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isLessThan(8);
+        change(new AccessEdit.RemoveOperator());
+        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isEqualTo(8);
+        change(new AccessCommand.PutToken(PASSWORD.token(), "operator"));
+        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isLessThan(8);
+    }
+
+    @Test
     void operatorCanBeRemovedOnlyWhileItHasNoToken() {
         setup().subList(0, 3).forEach(this::change);
         assertThat(change(new AccessEdit.RemoveOperator())).isEqualTo(Result.DELETED);
