@@ -81,13 +81,20 @@ public final class StallNotices {
                 && frame.get(at + 1) == Frame.STALLED;
     }
 
-    /** Records a notice if it comes from a process that has completed a handshake with this one. */
+    /**
+     * Records a peer's notice, unless its last handshake came from another process. There has been no handshake if this
+     * server started during the stall.
+     */
     void receive(ByteBuffer frame) {
         int sender = frame.position(frame.position() + 2).getInt();
         long stalledMillis = frame.getLong();
-        Hello hello = sender > 0 ? hellos.get(new NodeId(sender)) : null;
-        if (hello != null && hello.processId().contentEquals(StandardCharsets.UTF_8.decode(frame))) {
-            received.put(hello.from(), new Notice(stalledMillis, System.nanoTime()));
+        NodeId peer = sender > 0 ? new NodeId(sender) : null;
+        if (peer == null || !connections.containsKey(peer)) {
+            return;
+        }
+        Hello hello = hellos.get(peer);
+        if (hello == null || hello.processId().contentEquals(StandardCharsets.UTF_8.decode(frame))) {
+            received.put(peer, new Notice(stalledMillis, System.nanoTime()));
         }
     }
 
