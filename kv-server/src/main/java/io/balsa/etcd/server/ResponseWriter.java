@@ -27,6 +27,12 @@ final class ResponseWriter {
     private static final int WRITING_BYTES_MAX = 2 * SLICE_BYTES;
 
     /**
+     * The same limit for a gRPC call's only response, which would otherwise need many passes of a busy event loop. HTTP/2
+     * holds the slices back until the socket is writable, so TLS makes no more copies.
+     */
+    private static final int REPLY_WRITING_BYTES_MAX = 16 * SLICE_BYTES;
+
+    /**
      * The bytes added to each response's size in the memory budget, to cover its Java objects. The value is
      * deliberately several times their real size, so that many small responses cannot fill the whole budget, which is
      * half of the heap.
@@ -49,6 +55,8 @@ final class ResponseWriter {
 
     private long unsentBytes;
     private int writingBytes;
+    private int writingBytesMax = WRITING_BYTES_MAX;
+
     private int writes;
     private long lastProgressMillis;
     private boolean full;
@@ -86,7 +94,11 @@ final class ResponseWriter {
         } else if (connection.unsentBytes > LOW_WATER_BYTES && memory.isExhausted()) {
             return false;
         }
+        if (wire instanceof GrpcWire && !memory.isScarce()) {
+            writingBytesMax = REPLY_WRITING_BYTES_MAX;
+        }
         write(encoded(message, estimate));
+
         finish();
         return true;
     }
@@ -178,7 +190,7 @@ final class ResponseWriter {
     }
 
     private void drain() {
-        while (!queue.isEmpty() && writingBytes < WRITING_BYTES_MAX) {
+        while (!queue.isEmpty() && writingBytes < writingBytesMax) {
             ByteBuf first = queue.getFirst().bytes();
             ByteBuf slice = first.readRetainedSlice(Math.min(SLICE_BYTES, first.readableBytes()));
             int chargedBytes = 0;
