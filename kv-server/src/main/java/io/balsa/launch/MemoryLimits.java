@@ -11,7 +11,8 @@ import java.lang.management.ManagementFactory;
  * @param totalBytes the container's memory limit, or else the machine's memory
  */
 record MemoryLimits(long totalBytes, long heapBytes, long directBytes) {
-    private static final long WRITE_BUFFER_BYTES_MAX = 256 << 20;
+    /** The flush of a larger checkpoint would delay the log for longer than the shortest election timeout. */
+    private static final long WRITE_BUFFER_BYTES_MAX = 32 << 20;
 
     /** The key index, responses and watches need most of the direct memory. */
     private static final int DIRECT_DIVISOR = 8;

@@ -208,7 +208,7 @@ public final class ServerOptions {
             paramLabel = "MIB",
             description = "Off-heap memory that absorbs heavy overwriting of values from 2 KiB, so that fewer of them"
                     + " are written to disk twice. Allocated on demand; 0 turns it off. Limited to 1/16 of"
-                    + " --log-map-gb and --state-map-gb. Default: 256, or less if the JVM or its container has"
+                    + " --log-map-gb and --state-map-gb. Default: 32, or less if the JVM or its container has"
                     + " little memory")
     private @Nullable Long writeBufferMib;
 

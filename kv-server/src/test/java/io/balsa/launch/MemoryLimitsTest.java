@@ -8,12 +8,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MemoryLimitsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "the launcher on a large machine, 16384, 256, 4096, 256",
-        "the Helm chart, 2048, 256, 4096, 256",
-        "the limits suite, 1024, 256, 4096, 128",
+        "the launcher on a large machine, 16384, 256, 4096, 32",
+        "the Helm chart, 2048, 256, 4096, 32",
+        "little spare memory, 576, 256, 4096, 16",
         "a small container, 512, 256, 4096, 0",
         "a heap that fills its container, 2048, 1536, 4096, 0",
-        "java -Xmx256m -jar, 16384, 256, 256, 32"
+        "java -Xmx128m -jar, 16384, 128, 128, 16"
     })
     void writeBufferFitsTheMemoryLimits(String where, long totalMib, long heapMib, long directMib, long bufferMib) {
         assertThat(new MemoryLimits(totalMib << 20, heapMib << 20, directMib << 20).writeBufferBytes())

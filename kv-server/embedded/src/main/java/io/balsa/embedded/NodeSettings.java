@@ -46,7 +46,7 @@ final class NodeSettings {
         all.computeIfPresent("peers", (name, list) -> serverPeers());
         all.computeIfAbsent("raft", name -> defaultRaftAddress());
         all.putIfAbsent("watch-mb", String.valueOf(Math.min(64, memoryMib / 8)));
-        all.putIfAbsent("write-buffer-mb", String.valueOf(Math.min(256, memoryMib / 8)));
+        all.putIfAbsent("write-buffer-mb", String.valueOf(Math.min(32, memoryMib / 8)));
         // The standard preset adapts down to 150 ms, which an application's garbage collection often exceeds.
         if (!given.containsKey("preset")) {
             // A node that no peer can reach has no election to lose, so its timeout only delays a restart.
