@@ -22,7 +22,7 @@ public final class EtcdStoreClient implements StoreClient {
     private long lease;
     private ByteSequence lockKey = ByteSequence.EMPTY;
 
-    /** @param url gives the address at which a server speaks etcd's protocol */
+    /** Returns a factory of clients. {@code url} gives the address at which a server speaks etcd's protocol */
     public static Factory at(Function<Address, String> url) {
         return (servers, name, lockTtl) ->
                 new EtcdStoreClient(servers.stream().map(url).toList(), name, lockTtl);

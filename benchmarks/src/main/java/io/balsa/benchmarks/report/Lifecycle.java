@@ -6,12 +6,16 @@ import java.util.List;
 public record Lifecycle(
         String system, String workload, int round, double startSeconds, Light light, Burst first, Burst afterFailover) {
     /**
+     * The results of the light load.
+     *
      * @param seconds the duration
      * @param putMillis the median latency of a put; likewise for a get, and for acquiring and releasing a lock
      */
     public record Light(int seconds, double perSecond, double putMillis, double getMillis, double lockMillis) {}
 
     /**
+     * The results of one burst.
+     *
      * @param completed the operations that succeeded in each second
      * @param compilerShare the JIT compilers' share of the servers' CPU time
      */
