@@ -13,15 +13,19 @@ public final class FrozenRuns {
      * The lowest frozen seed that has each feature. No frozen run has an unlisted feature. To pin a run that needs one, list it with a
      * seed above all seeds that are already pinned.
      */
-    private static final Map<Feature, Long> FIRST_SEEDS = Map.of(
-            Feature.SMALL_TURN_BUDGETS, 10_001L,
-            Feature.MIXED_VERSIONS, 10_001L,
-            Feature.HISTORY, 11_001L,
-            Feature.HISTORY_FREEZE, 12_001L,
-            Feature.PASSWORDS, 12_101L,
-            Feature.LONG_KEYS, 13_002L,
-            Feature.WALL_CLOCKS, 14_001L,
-            Feature.LARGE_VALUES, 15_011L);
+    private static final Map<Feature, Long> FIRST_SEEDS = Map.ofEntries(
+            Map.entry(Feature.SMALL_TURN_BUDGETS, 10_001L),
+            Map.entry(Feature.MIXED_VERSIONS, 10_001L),
+            Map.entry(Feature.HISTORY, 11_001L),
+            Map.entry(Feature.HISTORY_FREEZE, 12_001L),
+            Map.entry(Feature.PASSWORDS, 12_101L),
+            Map.entry(Feature.LONG_KEYS, 13_002L),
+            Map.entry(Feature.WALL_CLOCKS, 14_001L),
+            Map.entry(Feature.LARGE_VALUES, 15_011L),
+            Map.entry(Feature.SLOW_SERVERS, 160_000_000L),
+            Map.entry(Feature.LOG_LOSS, 160_000_000L),
+            Map.entry(Feature.REVISION_ADVANCE, 160_000_000L),
+            Map.entry(Feature.NO_OPERATOR_USER, 160_000_000L));
 
     private FrozenRuns() {}
 

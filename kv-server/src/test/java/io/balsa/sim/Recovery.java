@@ -62,11 +62,10 @@ final class Recovery {
         checkProgress(before, "read");
 
         simulation.clients().forEach(SimulatedClient::stop);
-        await(
-                Simulation.SECOND + 2 * simulation.clientTimeoutMicros(),
-                () -> simulation.clients().stream().allMatch(SimulatedClient::idle));
-        for (SimulatedClient client : simulation.clients()) {
-            require(client.idle(), "Progress", "a client's call is still pending");
+        if (!awaitIdleClients()) {
+            // With a small replication window, the leader's backlog can take longer than several attempts of a call.
+            awaitReplication();
+            require(awaitIdleClients(), "Progress", "a client's call is still pending");
         }
         if (!simulation.blackBox) {
             awaitLeaseExpiry();
@@ -126,6 +125,12 @@ final class Recovery {
                                 && status(server).state().history().bytes() > 0);
         await(REPLICATION_STEPS_MAX * REPLICATION_STEP_MICROS, isGone);
         require(isGone.getAsBoolean(), "HistoryIsBounded", "history remains after it was turned off");
+    }
+
+    private boolean awaitIdleClients() {
+        BooleanSupplier areIdle = () -> simulation.clients().stream().allMatch(SimulatedClient::idle);
+        await(Simulation.SECOND + 2 * simulation.clientTimeoutMicros(), areIdle);
+        return areIdle.getAsBoolean();
     }
 
     private void awaitLeader() {

@@ -59,6 +59,11 @@ class SimulationTest {
         assertThat(FrozenRuns.run(122_602_301).counts()).containsKeys("write", "read");
     }
 
+    @Test
+    void lastCallsCompleteBehindALongReplicationBacklog() {
+        assertThat(FrozenRuns.run(160_013_698).counts()).containsKeys("write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
