@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole servers under faults, one seed after the other; {@code -Pfull -Dbalsa.seeds=N} runs more of them. */
 class SimulationTest {
-    private static final long FAST_SEEDS = 40;
+    private static final long FAST_SEEDS = 60;
     private static final long SEEDS = Long.getLong("balsa.seeds", 1_000);
     private static final int TRACED_LINES = 60;
 
