@@ -115,7 +115,7 @@ final class RejectedRequestsTest {
 
     /** Who belongs to the cluster, at which revision, and who leads it in which term; not how long its log is. */
     private String members() throws IOException {
-        return body(get("/v1/cluster")).replaceAll("\"matchIndex\":[0-9]+", "");
+        return body(get("/v1/cluster")).replaceAll("\"(matchIndex|lag)\":[0-9]+", "");
     }
 
     private static String body(String answer) {
