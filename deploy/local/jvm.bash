@@ -74,11 +74,10 @@ COLLECTOR=$(collector_flag Serial)
 #   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
 # - It inlines only small methods. By default, it compiles the same long call chains into each of their callers, which takes half
 #   of a busy server's CPU time for more than a minute after a start or a failover.
-# - Netty pools large buffers. With a heap this small, it would allocate and free one for every large read and write.
 # - Direct memory holds the key index (20 to 40 bytes per key) and must fit as many keys as the default quota allows.
 SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
--XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500 -Dio.netty.allocator.lowMemory=false}
+-XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
 # Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21).
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=2000)

@@ -28,6 +28,8 @@ record MemoryLimits(long totalBytes, long heapBytes, long directBytes) {
 
     private static final long CLIENT_BUDGET_BYTES_MIN = 128 << 20;
 
+    private static final long BUFFER_POOL_SPARE_BYTES_MIN = 512 << 20;
+
     static MemoryLimits ofThisJvm() {
         return new MemoryLimits(
                 Math.min(
@@ -53,6 +55,11 @@ record MemoryLimits(long totalBytes, long heapBytes, long directBytes) {
     /** Returns the budget for requests and responses: the heap size, unless little memory is left outside the heap. */
     long clientBudgetBytes() {
         return Math.min(heapBytes, Math.max(CLIENT_BUDGET_BYTES_MIN, totalBytes - heapBytes - FIXED_BYTES));
+    }
+
+    /** Returns whether there is memory for the unused buffers that a pool keeps. */
+    boolean allowsBufferPool() {
+        return totalBytes - HEAP_TIMES * heapBytes >= BUFFER_POOL_SPARE_BYTES_MIN;
     }
 
     /** Returns the default of {@code --write-buffer-mb}. */

@@ -64,6 +64,10 @@ public final class ServerCommand implements Callable<Integer> {
             return ServerRunner.EXIT_COULD_NOT_START;
         }
         Logging.use(options.logFormat());
+        if (MemoryLimits.ofThisJvm().allowsBufferPool()) {
+            // Netty judges by the heap size alone, and would allocate a new buffer for every large read and write.
+            System.getProperties().putIfAbsent("io.netty.allocator.lowMemory", "false");
+        }
         ServerConfig config = config();
         if (options.isCheckOnly()) {
             return print(check(config));

@@ -22,6 +22,13 @@ final class MemoryLimitsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"512, false", "1024, true"})
+    void buffersArePooledOnlyWellAboveTheMinimumMemory(long totalMib, boolean isPooled) {
+        assertThat(new MemoryLimits(totalMib << 20, 256 << 20, 4L << 30).allowsBufferPool())
+                .isEqualTo(isPooled);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2048, 256, 256", "640, 256, 256", "512, 256, 128", "512, 100, 100", "2048, 1536, 384", "512, 512, 128"
     })
     void clientBudgetFitsOutsideTheHeap(long totalMib, long heapMib, long budgetMib) {
