@@ -1,6 +1,8 @@
 package io.balsa.http;
 
 import io.balsa.client.internal.support.Utf8;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -51,6 +53,15 @@ public final class JsonBuffer {
     Buffer toBuffer() {
         put('\n');
         return Buffer.buffer(length).appendBytes(bytes, 0, length);
+    }
+
+    /** Like {@link #toBuffer}, but shares the array of a large document, which {@link #clear} does not reuse. */
+    ByteBuf toBody() {
+        if (length <= KEPT_BYTES_MAX) {
+            return VertxInternals.bytesOf(toBuffer());
+        }
+        put('\n');
+        return Unpooled.wrappedBuffer(bytes, 0, length);
     }
 
     public void beginObject() {

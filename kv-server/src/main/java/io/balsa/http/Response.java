@@ -55,7 +55,7 @@ public final class Response {
     }
 
     public void send(int status, JsonBuffer json) {
-        send(status, Headers.JSON, VertxInternals.bytesOf(json.toBuffer()));
+        send(status, Headers.JSON, json.toBody());
     }
 
     public void send(int status, CharSequence contentType, String text) {
@@ -101,7 +101,7 @@ public final class Response {
         closesConnection |= requestHead == null || (unread && !requestHead.isBodyDiscardable());
         JsonBuffer json = json();
         problem.writeTo(json);
-        send(problem.code().status(), Headers.PROBLEM_JSON, VertxInternals.bytesOf(json.toBuffer()));
+        send(problem.code().status(), Headers.PROBLEM_JSON, json.toBody());
     }
 
     /** Responds with 304, without a body or {@code Content-Length} (RFC 9110, 15.4.5). */
