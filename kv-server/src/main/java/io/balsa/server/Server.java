@@ -356,8 +356,8 @@ public final class Server implements AutoCloseable {
         listeners.close();
         vitals.start(
                 vertx,
-                new StallAlarm(
-                        vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()));
+                new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),
+                shared.budgets().memory()::totalQueuedBytes);
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();

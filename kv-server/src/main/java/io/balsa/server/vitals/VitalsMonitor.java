@@ -14,15 +14,13 @@ import io.balsa.node.StallGuard;
 import io.balsa.raft.NodeId;
 import io.vertx.core.Vertx;
 import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps this server's {@link Vitals} current, and runs the {@link StallGuard} and the {@link HandoverPolicy}. It runs on
  * an HTTP event loop, which a slow disk does not block. Any thread may call {@link #vitals}.
  */
 public final class VitalsMonitor {
-    /** A leader with more requests per second is busy, so that its pauses say nothing about its machine. */
-    private static final long BUSY_REQUESTS_PER_SECOND = 1_000;
-
     /** A fast server has nothing urgent to decide, so it polls and evaluates the reports less often. */
     private static final long FAST_POLL_MILLIS = 1_000;
 
@@ -39,12 +37,10 @@ public final class VitalsMonitor {
     private final PeerReports reports;
     private final HandoverPolicy policy;
     private final ElectionJournal journal;
+    private final LoadMeter load = new LoadMeter(PeerReports.nowMillis());
     private volatile Vitals vitals = Vitals.INITIAL;
     private long lastPollMillis = PeerReports.nowMillis();
-    private long lastCountMillis = lastPollMillis;
     private long lastEvaluationMillis = lastPollMillis;
-    private long countedRequests;
-    private boolean isBusy;
 
     public VitalsMonitor(
             Node node, StallGuard guard, SpeedMeter meter, PeerReports reports, int priority, ElectionJournal journal) {
@@ -70,9 +66,11 @@ public final class VitalsMonitor {
         return leader == null ? 0 : reports.recent(leader).object("status").number("snapshotBytes", 0);
     }
 
-    public void start(Vertx vertx, StallAlarm alarm) {
+    /** Starts monitoring. {@code resultBytes} supplies the total size of the results for clients so far. */
+    public void start(Vertx vertx, StallAlarm alarm, LongSupplier resultBytes) {
         vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> {
             guard.check(System.nanoTime(), node.status());
+            load.update(PeerReports.nowMillis(), guard.requests(), resultBytes.getAsLong());
             update(vertx, PeerReports.nowMillis(), node.status());
             alarm.check(reports);
         });
@@ -95,12 +93,6 @@ public final class VitalsMonitor {
                 status.data() == NodeStatus.Data.MISSING
                         && status.leader() == null
                         && !reports.anyHasNewerBackup(status.state().appliedIndex()));
-        if (nowMillis - lastCountMillis >= 1_000) {
-            isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
-                    > BUSY_REQUESTS_PER_SECOND;
-            countedRequests = guard.requests();
-            lastCountMillis = nowMillis;
-        }
         if (nowMillis - lastPollMillis >= pollMillis(status, speed)) {
             lastPollMillis = nowMillis;
             reports.poll(status);
@@ -115,7 +107,7 @@ public final class VitalsMonitor {
     }
 
     private void handOverIfNeeded(Vertx vertx, long nowMillis, NodeStatus status, Speed speed) {
-        Handover handover = policy.decide(nowMillis, status, speed, isBusy, reports.followersOf(status));
+        Handover handover = policy.decide(nowMillis, status, speed, load.isBusy(), reports.followersOf(status));
         if (handover != null) {
             journal.handingOver(handover);
             node.transferLeadership(handover.target(), begun -> {});
