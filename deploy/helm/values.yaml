@@ -30,7 +30,7 @@ storage:
 
 # Allow memory for the heap, another 50% of the heap size for buffered responses, 64 MiB for watch history (watch-mb),
 # 150 MiB for the JVM, and 20 to 40 MiB per million keys. Heavy overwriting of large values uses up to 64 MiB more
-# (write-buffer-mb). Under a lower limit, down to 512 MiB, the server reduces its buffers.
+# (write-buffer-mb). The minimum is 768 MiB.
 # Do not set a CPU limit: a throttled server can miss heartbeats and be treated as failed.
 resources:
   requests: {cpu: 500m, memory: 768Mi}

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Checks the memory, processors, open file limit and JDK available to a server. */
 final class HostCheck {
-    private static final long MEMORY_MIN = 512L << 20;
+    private static final long MEMORY_MIN = 768L << 20;
 
     /** The file descriptors needed for 12,000 client connections, plus files and peer connections. */
     private static final int FILES_MIN = 13_000;
@@ -50,7 +50,7 @@ final class HostCheck {
                     "little-memory",
                     "this machine",
                     "only " + (bytes >> 20) + " MiB of memory is available for the server's heap and the page cache",
-                    "Provide at least 512 MiB of memory. In a container, raise the memory limit (memory.max).");
+                    "Provide at least 768 MiB of memory. In a container, raise the memory limit (memory.max).");
         }
     }
 
