@@ -1,26 +1,19 @@
 package io.balsa.etcd.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 import io.balsa.etcd.proto.HealthResponse;
 import io.balsa.etcd.proto.TextResponse;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class JsonWire implements Wire {
     private static final long HTTP2_INTERNAL_ERROR = 2;
     private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/json");
-
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     private final HttpServerResponse response;
     private final boolean streams;
@@ -64,13 +54,9 @@ final class JsonWire implements Wire {
         if (message instanceof HealthResponse health && !Boolean.parseBoolean(health.getHealth())) {
             response.setStatusCode(StatusCode.UNAVAILABLE.httpStatus); // Load balancers look only at the status.
         }
-        try (Writer text = new OutputStreamWriter(new ByteBufOutputStream(out), StandardCharsets.UTF_8)) {
-            text.write(streams ? "{\"result\":" : "");
-            PRINTER.appendTo(message, text);
-            text.write(streams ? "}\n" : "");
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        JsonPrinter.writeText(streams ? "{\"result\":" : "", out);
+        JsonPrinter.write(message, out);
+        JsonPrinter.writeText(streams ? "}\n" : "", out);
         if (!streams) {
             response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(out.readableBytes()));
         }
@@ -81,7 +67,7 @@ final class JsonWire implements Wire {
         if (!response.headWritten()) {
             response.setChunked(true);
         }
-        String fields = fieldsOf(head);
+        String fields = JsonPrinter.fieldsOf(head);
         out.writeCharSequence(
                 (streams ? "{\"result\":{" : "{") + fields + (fields.isEmpty() ? "\"" : ",\"") + field.getName()
                         + "\":[",
@@ -93,28 +79,14 @@ final class JsonWire implements Wire {
         if (!first) {
             out.writeByte(',');
         }
-        out.writeCharSequence(print(element), StandardCharsets.US_ASCII); // Keys and values are in base64.
+        JsonPrinter.write(element, out);
     }
 
     @Override
     public void endList(Message tail, ByteBuf out) {
-        String fields = fieldsOf(tail);
+        String fields = JsonPrinter.fieldsOf(tail);
         out.writeCharSequence(
                 (fields.isEmpty() ? "]" : "],") + fields + (streams ? "}}\n" : "}"), StandardCharsets.UTF_8);
-    }
-
-    /** Returns a message's JSON object without its braces. */
-    private static String fieldsOf(Message message) {
-        String object = print(message);
-        return object.substring(1, object.length() - 1);
-    }
-
-    private static String print(Message message) {
-        try {
-            return PRINTER.print(message);
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
     }
 
     @Override
