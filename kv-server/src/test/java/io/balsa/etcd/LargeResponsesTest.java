@@ -226,6 +226,26 @@ final class LargeResponsesTest {
         }
     }
 
+    @Test
+    void eventsThatExceedOnePassOfTheEventLoopReachEveryWatchOnce() throws InterruptedException {
+        List<EtcdClient.Exchange<WatchRequest, WatchResponse>> watches = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            watches.add(client.open(Methods.WATCH));
+            watches.get(i).send(watch("wide", false));
+            watches.get(i).next();
+        }
+        client.call(Methods.PUT, put("wide/large", "v".repeat(1 << 20)).build());
+        client.call(Methods.PUT, put("wide/small", "v").build());
+
+        for (var watch : watches) {
+            for (int size : new int[] {1 << 20, 1}) {
+                assertThat(watch.next().getEventsList())
+                        .extracting(event -> event.getKv().getValue().size())
+                        .containsExactly(size);
+            }
+        }
+    }
+
     private static WatchRequest watch(String directory, boolean fragments) {
         return WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()

@@ -9,14 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only one watch of an event loop at a time buffer the events of a large revision. A response must contain a whole
- * revision, and a thousand partial copies would fill the memory before any of them is complete. Owned by that loop.
+ * revision, and a thousand partial copies would fill the memory before any of them is complete.
+ *
+ * <p>It also limits how much of such revisions is encoded in one pass of the loop. Every watch encodes its own copy, so
+ * a large event for a thousand watches would otherwise block the loop's other clients for seconds. Owned by that loop.
  */
 final class LargeRevisionQueue {
+    private static final long BYTES_PER_PASS = 8 << 20;
+
     private final ResponseMemory memory;
     private final ScheduledExecutorService loop;
     private final Set<StreamWatcher> waiting = new LinkedHashSet<>();
 
     private @Nullable StreamWatcher collecting;
+    private long bytesInPass;
 
     LargeRevisionQueue(ResponseMemory memory, ScheduledExecutorService loop) {
         this.memory = memory;
@@ -34,13 +40,30 @@ final class LargeRevisionQueue {
 
     /**
      * Returns whether the watcher may buffer the events of a large revision now. It gets its turn if no other watcher
-     * is buffering or waiting, and memory is not short.
+     * is buffering or waiting, and the loop {@link #hasCapacity}.
      */
     boolean tryStart(StreamWatcher watcher) {
-        if (collecting == null && waiting.isEmpty() && !memory.isShort()) {
+        if (collecting == null && waiting.isEmpty() && hasCapacity()) {
             collecting = watcher;
         }
         return isCollecting(watcher);
+    }
+
+    /** Returns whether there is memory, and time in this pass, to encode more of a large revision. */
+    boolean hasCapacity() {
+        return bytesInPass < BYTES_PER_PASS && !memory.isShort();
+    }
+
+    void countEncoded(int bytes) {
+        if (bytesInPass == 0) {
+            var unused = loop.schedule(this::beginPass, 0, TimeUnit.MILLISECONDS);
+        }
+        bytesInPass += bytes;
+    }
+
+    private void beginPass() {
+        bytesInPass = 0;
+        advance();
     }
 
     /** Queues a watcher. Its {@link StreamWatcher#proceed} is called when it may buffer its revision. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the last event that it received. The watch therefore buffers a whole revision, even if its client has stopped
  * reading.
  *
- * <p>If there is not enough memory for a revision, the watch discards the buffered part and waits in the
+ * <p>If there is not enough memory or time for a revision, the watch discards the buffered part and waits in the
  * {@link LargeRevisionQueue}. When its turn comes, it reads the revision again.
  */
 final class StreamWatcher implements Watcher {
@@ -120,7 +120,7 @@ final class StreamWatcher implements Watcher {
         return (options.previous() && previous != null ? event.setPrevKv(Keys.message(previous)) : event).build();
     }
 
-    /** Buffers an event. Returns false if the watch was cancelled or postponed instead, for lack of memory. */
+    /** Buffers an event. Returns false if the watch was cancelled or postponed instead. */
     private boolean add(Event event, boolean more) {
         ResponseMemory memory = stream.budgets.memory();
         long revision = event.getKv().getModRevision();
@@ -135,11 +135,16 @@ final class StreamWatcher implements Watcher {
             compacted(revision + 1);
             return false;
         }
-        // Watches take turns buffering large revisions. The last event of a revision needs no turn if enough memory is
-        // free, because the buffered events are then sent immediately.
-        boolean fits = bytes <= SMALL_BYTES ? !memory.isExhausted() : !more && !memory.isShort();
+        // Watches take turns buffering large revisions. The last event of a revision needs no turn if there is
+        // capacity,
+        // because the buffered events are then sent immediately.
+        boolean isLarge = bytes > SMALL_BYTES;
+        boolean fits = isLarge ? !more && stream.queue.hasCapacity() : !memory.isExhausted();
         if (fits || stream.queue.tryStart(this)) {
             pending.add(event);
+            if (isLarge) {
+                stream.queue.countEncoded(event.getSerializedSize());
+            }
             return true;
         }
         readAgainLater(revision);

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  */
 public final class LimitsSuite {
     private static final int CLIENTS = 1_000;
+    private static final long BYSTANDER_MILLIS_MAX = 10_000;
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
     private static final String OVERWRITES = "overwrites of all sizes under a watch";
     private static final String BY_A_BUDGET = "429 busy|503 response_dropped|" + EtcdCases.BY_A_BUDGET;
@@ -183,6 +184,7 @@ public final class LimitsSuite {
         sampleMemory();
         client.put("drained", "", CallOption.exactlyOnce());
         long elections = cluster.term() - term;
+        long waitMillis = bystander.takeLongestGapMillis();
         long peak = peakMebibytes.getAndSet(0);
         System.out.printf(
                 "| `%s` %s | %s | %s | %d | <= %.0f | %d | %d |%n",
@@ -194,7 +196,7 @@ public final class LimitsSuite {
                         .collect(Collectors.joining(", ")),
                 elections,
                 longestTurn(turnsBefore, cluster.turns(port)),
-                bystander.takeLongestGapMillis(),
+                waitMillis,
                 peak);
         String allowed = request.expected() + "|" + BY_A_BUDGET + (elections > 0 ? "|" + BY_AN_ELECTION : "");
         List<String> violations = new ArrayList<>(outcomes.keySet());
@@ -204,6 +206,9 @@ public final class LimitsSuite {
         }
         if (peak > LocalCluster.MEMORY_MEBIBYTES) {
             violations.add("a server used " + peak + " MiB");
+        }
+        if (waitMillis > BYSTANDER_MILLIS_MAX) {
+            violations.add("the bystander could not write for " + waitMillis + " ms");
         }
         boolean holdsLock = bystander.holdsLock();
         if (!holdsLock) {
