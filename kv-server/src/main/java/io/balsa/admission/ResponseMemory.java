@@ -25,7 +25,7 @@ public final class ResponseMemory {
     private final RefusalLog refusals;
     private final AtomicLong collected = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
-    private final AtomicLong queuedTotal = new AtomicLong();
+
     private final AtomicLong unsent = new AtomicLong();
 
     ResponseMemory(long unsentBytesMax, RefusalLog refusals) {
@@ -57,16 +57,10 @@ public final class ResponseMemory {
             return encode;
         }
         queued.addAndGet(bytes);
-        queuedTotal.addAndGet(bytes);
         return () -> {
             queued.addAndGet(-bytes);
             encode.run();
         };
-    }
-
-    /** Returns the size of all results that have ever been queued. */
-    public long totalQueuedBytes() {
-        return queuedTotal.get();
     }
 
     public long queuedBytes() {

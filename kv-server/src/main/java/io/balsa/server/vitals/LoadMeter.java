@@ -5,7 +5,7 @@ final class LoadMeter {
     private static final long PERIOD_MILLIS = 1_000;
     private static final long BUSY_REQUESTS_PER_SECOND = 1_000;
 
-    /** Results of this size count as a further request, because a few large ones cause as much garbage collection. */
+    /** This much traffic counts as a further request, because a few large messages cause as much garbage collection. */
     private static final long BYTES_PER_REQUEST = 16 << 10;
 
     private long countedAtMillis;
@@ -17,10 +17,14 @@ final class LoadMeter {
     }
 
     /** Takes the totals since the server started. */
-    void update(long nowMillis, long requests, long resultBytes) {
-        if (nowMillis - countedAtMillis >= PERIOD_MILLIS) {
-            long total = requests + resultBytes / BYTES_PER_REQUEST;
-            isBusy = (total - counted) * 1_000 / (nowMillis - countedAtMillis) > BUSY_REQUESTS_PER_SECOND;
+    void update(long nowMillis, long requests, long trafficBytes) {
+        long total = requests + trafficBytes / BYTES_PER_REQUEST;
+        long elapsedMillis = nowMillis - countedAtMillis;
+        boolean isAboveLimit =
+                (total - counted) * 1_000 / Math.max(PERIOD_MILLIS, elapsedMillis) > BUSY_REQUESTS_PER_SECOND;
+        isBusy |= isAboveLimit;
+        if (elapsedMillis >= PERIOD_MILLIS) {
+            isBusy = isAboveLimit;
             counted = total;
             countedAtMillis = nowMillis;
         }

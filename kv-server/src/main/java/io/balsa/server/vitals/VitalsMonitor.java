@@ -66,11 +66,11 @@ public final class VitalsMonitor {
         return leader == null ? 0 : reports.recent(leader).object("status").number("snapshotBytes", 0);
     }
 
-    /** Starts monitoring. {@code resultBytes} supplies the total size of the results for clients so far. */
-    public void start(Vertx vertx, StallAlarm alarm, LongSupplier resultBytes) {
+    /** Starts monitoring. {@code trafficBytes} supplies the total of the bytes exchanged with clients. */
+    public void start(Vertx vertx, StallAlarm alarm, LongSupplier trafficBytes) {
         vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> {
             guard.check(System.nanoTime(), node.status());
-            load.update(PeerReports.nowMillis(), guard.requests(), resultBytes.getAsLong());
+            load.update(PeerReports.nowMillis(), guard.requests(), trafficBytes.getAsLong());
             update(vertx, PeerReports.nowMillis(), node.status());
             alarm.check(reports);
         });

@@ -2,6 +2,7 @@ package io.balsa.server.vitals;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,5 +15,14 @@ class LoadMeterTest {
         assertThat(meter.isBusy()).isEqualTo(isBusy);
         meter.update(2_000, requests, resultMib << 20);
         assertThat(meter.isBusy()).isFalse();
+    }
+
+    @Test
+    void aBurstCountsBeforeItsPeriodEnds() {
+        LoadMeter meter = new LoadMeter(0);
+        meter.update(100, 500, 0);
+        assertThat(meter.isBusy()).isFalse();
+        meter.update(200, 1_500, 0);
+        assertThat(meter.isBusy()).isTrue();
     }
 }
