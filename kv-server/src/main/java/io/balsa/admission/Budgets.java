@@ -3,7 +3,6 @@ package io.balsa.admission;
 import io.balsa.metrics.Metrics;
 import java.net.SocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The connection, request and memory budgets of one server, shared by the HTTP and etcd ports. Thread-safe. */
@@ -19,7 +18,6 @@ public final class Budgets {
     private final ResponseMemory memory;
 
     final Admission admission;
-    final LongAdder traffic = new LongAdder();
 
     /** Creates the budgets and registers their gauges. */
     public Budgets(PortLimits limits, Metrics metrics) {
@@ -82,11 +80,6 @@ public final class Budgets {
             return false;
         }
         return true;
-    }
-
-    /** Returns about how many bytes the server has exchanged with clients, including watch events. */
-    public long trafficBytes() {
-        return traffic.sum();
     }
 
     public int connections() {

@@ -37,12 +37,6 @@ public final class ClientBudget {
     /** Counts a message against the client's bandwidth limit. */
     public void countBytes(long bytes) {
         client.countBytes(bytes);
-        countTraffic(bytes);
-    }
-
-    /** Counts bytes towards the server's load, but not against the client's limit. */
-    public void countTraffic(long bytes) {
-        budgets.traffic.add(bytes);
     }
 
     /**

@@ -25,7 +25,6 @@ public final class ResponseMemory {
     private final RefusalLog refusals;
     private final AtomicLong collected = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
-
     private final AtomicLong unsent = new AtomicLong();
 
     ResponseMemory(long unsentBytesMax, RefusalLog refusals) {

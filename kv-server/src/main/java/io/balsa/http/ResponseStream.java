@@ -67,7 +67,6 @@ public final class ResponseStream {
             throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
         if (!ended && chunk.hasRemaining()) { // An empty chunk would end the body.
-            connection.budget.countTraffic(chunk.remaining());
             ByteBuf content = Unpooled.wrappedBuffer(chunk);
             ByteBuf held = source.isResumable() ? connection.hold(content, false) : content;
             if (held == null) {

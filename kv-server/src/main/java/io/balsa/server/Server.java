@@ -357,7 +357,7 @@ public final class Server implements AutoCloseable {
         vitals.start(
                 vertx,
                 new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),
-                shared.budgets()::trafficBytes);
+                eventLoops());
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();

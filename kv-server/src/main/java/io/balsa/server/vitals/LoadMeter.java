@@ -5,8 +5,8 @@ final class LoadMeter {
     private static final long PERIOD_MILLIS = 1_000;
     private static final long BUSY_REQUESTS_PER_SECOND = 1_000;
 
-    /** This much traffic counts as a further request, because a few large messages cause as much garbage collection. */
-    private static final long BYTES_PER_REQUEST = 16 << 10;
+    /** This much allocation counts as a further request. Large reads and watch events cause garbage collection, too. */
+    private static final long BYTES_PER_REQUEST = 32 << 10;
 
     private long countedAtMillis;
     private long counted;
@@ -17,8 +17,8 @@ final class LoadMeter {
     }
 
     /** Takes the totals since the server started. */
-    void update(long nowMillis, long requests, long trafficBytes) {
-        long total = requests + trafficBytes / BYTES_PER_REQUEST;
+    void update(long nowMillis, long requests, long allocatedBytes) {
+        long total = requests + allocatedBytes / BYTES_PER_REQUEST;
         long elapsedMillis = nowMillis - countedAtMillis;
         boolean isAboveLimit =
                 (total - counted) * 1_000 / Math.max(PERIOD_MILLIS, elapsedMillis) > BUSY_REQUESTS_PER_SECOND;

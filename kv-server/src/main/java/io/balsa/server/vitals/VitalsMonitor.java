@@ -13,8 +13,9 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.StallGuard;
 import io.balsa.raft.NodeId;
 import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.function.LongSupplier;
 
 /**
  * Keeps this server's {@link Vitals} current, and runs the {@link StallGuard} and the {@link HandoverPolicy}. It runs on
@@ -66,11 +67,11 @@ public final class VitalsMonitor {
         return leader == null ? 0 : reports.recent(leader).object("status").number("snapshotBytes", 0);
     }
 
-    /** Starts monitoring. {@code trafficBytes} supplies the total of the bytes exchanged with clients. */
-    public void start(Vertx vertx, StallAlarm alarm, LongSupplier trafficBytes) {
+    public void start(Vertx vertx, StallAlarm alarm, List<Executor> eventLoops) {
+        LoopAllocation allocation = new LoopAllocation(eventLoops);
         vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> {
             guard.check(System.nanoTime(), node.status());
-            load.update(PeerReports.nowMillis(), guard.requests(), trafficBytes.getAsLong());
+            load.update(PeerReports.nowMillis(), guard.requests(), allocation.bytes());
             update(vertx, PeerReports.nowMillis(), node.status());
             alarm.check(reports);
         });

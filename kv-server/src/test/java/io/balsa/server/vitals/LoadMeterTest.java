@@ -9,11 +9,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LoadMeterTest {
     @ParameterizedTest
     @CsvSource({"120, 1, false", "2000, 0, true", "6, 160, true"})
-    void manyRequestsOrLargeResultsMakeAServerBusyUntilTheyStop(long requests, long resultMib, boolean isBusy) {
+    void manyRequestsOrMuchAllocationMakeAServerBusyUntilTheyStop(long requests, long allocatedMib, boolean isBusy) {
         LoadMeter meter = new LoadMeter(0);
-        meter.update(1_000, requests, resultMib << 20);
+        meter.update(1_000, requests, allocatedMib << 20);
         assertThat(meter.isBusy()).isEqualTo(isBusy);
-        meter.update(2_000, requests, resultMib << 20);
+        meter.update(2_000, requests, allocatedMib << 20);
         assertThat(meter.isBusy()).isFalse();
     }
 

@@ -3,6 +3,7 @@ package io.balsa.tools.limits;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
+import io.balsa.client.ElectionInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,6 +211,9 @@ public final class LimitsSuite {
         if (waitMillis > BYSTANDER_MILLIS_MAX) {
             violations.add("the bystander could not write for " + waitMillis + " ms");
         }
+        if (elections > 0) {
+            violations.addAll(handoversAfter(term));
+        }
         boolean holdsLock = bystander.holdsLock();
         if (!holdsLock) {
             violations.add("the bystander lost its lock: " + bystander.lossReason());
@@ -220,6 +224,14 @@ public final class LimitsSuite {
             failures.add(request + ", " + pace + ": " + violations);
         }
         return holdsLock;
+    }
+
+    /** Returns the explanations of the transfers since that term. A leader that is merely busy must not hand over. */
+    private List<String> handoversAfter(long term) {
+        return client.elections(100).elections().stream()
+                .filter(election -> election.term() > term && election.trigger().equals("transfer"))
+                .map(ElectionInfo::explanation)
+                .toList();
     }
 
     /** Returns the upper bound of the highest histogram bucket that has grown. */
