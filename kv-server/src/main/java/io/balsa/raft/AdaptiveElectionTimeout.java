@@ -55,7 +55,7 @@ final class AdaptiveElectionTimeout {
         }
     }
 
-    /** Counts this server's own delay as a gap, because the leader's disk or host may be just as slow. */
+    /** Counts a follower's own delay as a gap, because the leader's disk or host may be just as slow. */
     void blocked(int ticks) {
         longestGap = Math.max(longestGap, Math.min(ticks, config.electionTicksMin()));
     }

@@ -93,9 +93,10 @@ public final class Raft {
      */
     public void missedTicks(int ticks) {
         slowTicks = config.electionTicksMin();
-        timers.electionTimeout().blocked(ticks);
         if (role instanceof Leader leader) {
             leader.missedTicks(ticks);
+        } else if (role.leader() != null) {
+            timers.electionTimeout().blocked(ticks);
         }
     }
 

@@ -127,4 +127,25 @@ final class AdaptiveElectionTimeoutTest {
         }
         assertThat(pledged.electionTicksMin()).isEqualTo(50);
     }
+
+    @Test
+    void ownPauseLengthensTheTimeoutOfAFollowerButNotOfAFormerLeader() {
+        TestCluster cluster = new TestCluster(3, TestCluster.ADAPTIVE_TIMEOUTS);
+        cluster.elect(1);
+        cluster.isolate(1);
+        for (int tick = 0; tick < 3 * SECOND; tick++) {
+            cluster.tick(2, 1);
+            cluster.tick(3, 1);
+            cluster.settle();
+        }
+        Raft resumed = cluster.raft(1);
+        resumed.missedTicks(3 * SECOND);
+        cluster.heal();
+        cluster.run(2 * SECOND);
+        assertThat(resumed.isLeader()).isFalse();
+        assertThat(resumed.timers().electionTimeout().electionTicksMin()).isEqualTo(15);
+
+        resumed.missedTicks(40);
+        assertThat(resumed.timers().electionTimeout().electionTicksMin()).isEqualTo(50);
+    }
 }
