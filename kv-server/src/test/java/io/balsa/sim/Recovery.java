@@ -303,16 +303,21 @@ final class Recovery {
 
     /**
      * Pauses the clients until no log grows anymore. With tiny messages and windows, lagging servers can block commits
-     * and linearizable reads for a long time. The wait per step is long because a snapshot shows no progress until it
-     * is installed.
+     * and linearizable reads for a long time. A snapshot transfer counts as progress while it gets further than any
+     * before it.
      */
     private void awaitReplication() {
         simulation.setClientsPaused(true);
         long before = -1;
+        long mostArrived = 0;
         for (int steps = 0; steps < REPLICATION_STEPS_MAX && lastIndexSum() > before; steps++) {
             before = lastIndexSum();
             for (int seconds = 0; seconds < NO_PROGRESS_SECONDS_MAX && lastIndexSum() <= before; seconds++) {
                 simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
+                if (snapshotBytesArrived() > mostArrived) {
+                    mostArrived = snapshotBytesArrived();
+                    seconds = 0;
+                }
             }
         }
         simulation.setClientsPaused(false);
@@ -349,10 +354,7 @@ final class Recovery {
         long mostArrived = 0;
         int noProgressSeconds = 0;
         while (applied < lastLogIndex()) {
-            long arrived = simulation.members().stream()
-                    .mapToLong(SimulatedServer::receivedSnapshotBytes)
-                    .max()
-                    .orElseThrow();
+            long arrived = snapshotBytesArrived();
             noProgressSeconds = applied > least || arrived > mostArrived ? 0 : noProgressSeconds + 1;
             mostArrived = Math.max(mostArrived, arrived);
             require(
@@ -365,6 +367,13 @@ final class Recovery {
             simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
             applied = leastApplied();
         }
+    }
+
+    private long snapshotBytesArrived() {
+        return simulation.members().stream()
+                .mapToLong(SimulatedServer::receivedSnapshotBytes)
+                .max()
+                .orElseThrow();
     }
 
     private long lastLogIndex() {

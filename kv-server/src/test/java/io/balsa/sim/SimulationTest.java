@@ -64,6 +64,12 @@ class SimulationTest {
         assertThat(FrozenRuns.run(160_013_698).counts()).containsKeys("write", "read");
     }
 
+    @Test
+    void writesResumeAfterALongSnapshotTransferThatTheMajorityNeeds() {
+        assertThat(FrozenRuns.run(170_017_127).counts())
+                .containsKeys("recovery waited for replication", "chunk stored");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
