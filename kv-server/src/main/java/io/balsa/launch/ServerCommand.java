@@ -70,9 +70,9 @@ public final class ServerCommand implements Callable<Integer> {
         }
         ServerConfig config = config();
         if (options.isCheckOnly()) {
-            return print(check(config));
+            return print(withMemoryCheck(config, check(config)));
         }
-        StartupCheck.log(withUnknownVariables(new StartupReport()));
+        StartupCheck.log(withMemoryCheck(config, withUnknownVariables(new StartupReport())));
         ServerRunner run = new ServerRunner(config, process());
         OutOfMemoryExit.install();
         // Install the signal handlers on another thread, so that they do not delay startup.
@@ -107,6 +107,20 @@ public final class ServerCommand implements Callable<Integer> {
             sources.unknownVariables()
                     .forEach((name, closest) -> report.ignored(
                             name, "this environment variable is not a setting", "Did you mean " + closest + "?"));
+        }
+        return report;
+    }
+
+    /** Not part of {@link #check}, because {@code balsa doctor} runs with other JVM flags than the server. */
+    private static StartupReport withMemoryCheck(ServerConfig config, StartupReport report) {
+        long directBytes = MemoryLimits.ofThisJvm().directBytes();
+        if (config.store().writeBufferBytes() > directBytes / 2) {
+            report.warning(
+                    "little-memory",
+                    "--write-buffer-mb",
+                    "the buffer can take more than half of the JVM's " + (directBytes >> 20)
+                            + " MiB of direct memory, so the server may run out of memory",
+                    "Lower it, or raise -XX:MaxDirectMemorySize.");
         }
         return report;
     }

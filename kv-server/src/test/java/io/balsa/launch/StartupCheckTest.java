@@ -105,6 +105,14 @@ final class StartupCheckTest {
     }
 
     @Test
+    void warnsAboutAWriteBufferThatExceedsTheDirectMemory() throws IOException {
+        LocalNode.Run check = node.check("--write-buffer-mb=4096", "--log-map-gb=64", "--state-map-gb=64");
+        assertThat(check.output()).contains("warning: --write-buffer-mb", "MaxDirectMemorySize");
+        assertThat(check.exit()).isZero();
+        assertThat(node.check("--write-buffer-mb=64").output()).doesNotContain("--write-buffer-mb");
+    }
+
+    @Test
     void warnsAboutACertificateThatExpiresSoon() throws IOException {
         issue("n1", 2);
         assertThat(node.check(tls("n1", "n1")).output()).contains("warning: --tls-cert", "configuration is valid");

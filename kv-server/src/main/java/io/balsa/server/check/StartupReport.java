@@ -33,7 +33,7 @@ public final class StartupReport {
         items.add(new Item(Severity.ERROR, name, setting, problem, advice));
     }
 
-    void warning(String name, String setting, String problem, String advice) {
+    public void warning(String name, String setting, String problem, String advice) {
         items.add(new Item(Severity.WARNING, name, setting, problem, advice));
     }
 
