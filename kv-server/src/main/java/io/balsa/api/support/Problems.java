@@ -70,8 +70,8 @@ public final class Problems {
                 ? Problem.of(FORBIDDEN, "the user's roles do not permit this request; nothing was changed")
                 : Problem.of(
                         UNAUTHENTICATED,
-                        "send a valid token in the header 'Authorization: Bearer TOKEN'; many clients drop "
-                                + "this header on a redirect, which the header 'Raft-Forward: true' avoids");
+                        "send the header 'Authorization: Bearer TOKEN'; if your client drops "
+                                + "it on a redirect, also send 'Raft-Forward: true'");
     }
 
     /**
