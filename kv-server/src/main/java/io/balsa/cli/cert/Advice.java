@@ -28,8 +28,8 @@ final class Advice {
             out.println();
             out.println("Each server needs its own certificate, its private key and " + files.certificate("ca") + ":");
             for (Subject server : servers) {
-                out.println("  balsa server --id " + server.name()
-                        + options(server, "--tls-cert", "--tls-key", "--tls-ca") + " ...");
+                String id = server.name().matches("n[1-9][0-9]*") ? " --id " + server.name() : "";
+                out.println("  balsa server" + id + options(server, "--tls-cert", "--tls-key", "--tls-ca") + " ...");
             }
         }
         List<Subject> clients =

@@ -120,6 +120,13 @@ final class CertCommandTest {
 
     @Test
     @Tag("slow")
+    void suggestsAnIdOnlyIfTheNameIsOne() {
+        assertThat(cert("n1=10.0.0.1", "orders=10.0.0.2")).isZero();
+        assertThat(terminal.out()).contains("--id n1").doesNotContain("--id orders");
+    }
+
+    @Test
+    @Tag("slow")
     void renewalWarnsIfItHadToCreateANewCa() {
         assertThat(cert("--renew", "n1=10.0.0.1")).isZero();
         assertThat(terminal.err()).contains("had no CA, so a new one was created");
