@@ -66,8 +66,8 @@ final class LifecycleReport {
         int killedAt = any.light().seconds() + any.first().completed().size();
         Plot plot = Plot.overTime(
                 "A light load, a burst, and the same burst on a new leader",
-                "seconds of load; the leader is killed at " + killedAt,
-                "operations/s");
+                "seconds of load, without the outage; the leader is killed at " + killedAt,
+                "operations/s (logarithmic)");
         bySystem.forEach((system, runs) -> IntStream.range(0, timeline(any).size())
                 .forEach(second -> {
                     double median =
