@@ -1,6 +1,7 @@
 package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +125,33 @@ final class ClusterScriptTest {
         attributes.put(new Attributes.Name("Add-Opens"), "java.base/java.nio java.base/sun.nio.ch");
         try (OutputStream file = Files.newOutputStream(jar)) {
             new JarOutputStream(file, manifest).close();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aServerRunsUntilItsLastThreadHasExited() throws Exception {
+        String python = "/usr/bin/python3";
+        assumeTrue(Files.isExecutable(Path.of(python)), "needs python3");
+        String exitsMainThread = """
+                import ctypes, threading, time
+                def stat(): return open('/proc/self/stat').read().split()
+                def linger():
+                    while stat()[2] != 'Z': time.sleep(0.01)
+                    print(stat()[0], stat()[21], flush=True)
+                    time.sleep(600)
+                threading.Thread(target=linger).start()
+                ctypes.CDLL(None).pthread_exit(None)
+                """;
+        Process server = new ProcessBuilder(python, "-c", exitsMainThread).start();
+        try {
+            String pidAndStart = server.inputReader(StandardCharsets.UTF_8).readLine();
+            Files.writeString(Files.createDirectories(run.resolve("n1")).resolve("pid"), pidAndStart + "\n");
+            Files.writeString(run.resolve("cluster.conf"), "1 " + basePort + " standard\n");
+            says(0, "n1 killed", cluster("kill", "n1"));
+            says(STATE, "n1 is not running", cluster("kill", "n1"));
+        } finally {
+            server.destroyForcibly();
         }
     }
 
