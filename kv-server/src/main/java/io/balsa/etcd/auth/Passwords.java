@@ -98,6 +98,7 @@ public final class Passwords {
 
     /**
      * Hashes a new password, or returns {@code current} if it is the same, so that its sessions continue.
+     * Cancelling the result skips the work if it has not started.
      *
      * @throws RpcException if too many are waiting
      */

@@ -21,7 +21,9 @@ import io.balsa.kv.Password;
 import io.balsa.kv.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +113,11 @@ public final class UserService implements Service {
         if (text.isEmpty()) {
             next.accept(null);
         } else {
-            var unused = passwords
-                    .create(call.address(), text, current)
-                    .thenAccept(call.then(hashed -> next.accept(hashed)));
+            CompletableFuture<Password> hashed = passwords.create(call.address(), text, current);
+            // A full queue takes minutes. An abandoned change would delay the others, and could undo a newer one.
+            call.onClose(() -> hashed.cancel(false));
+            var unused = hashed.handle((password, cancelled) -> Optional.ofNullable(password))
+                    .thenAccept(call.then(password -> password.ifPresent(next)));
         }
     }
 

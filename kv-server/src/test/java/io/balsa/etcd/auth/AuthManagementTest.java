@@ -46,6 +46,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +132,24 @@ final class AuthManagementTest {
                         .setKey(bytes(key))
                         .setRangeEnd(bytes(end)))
                 .build();
+    }
+
+    @Test
+    void dropsAQueuedPasswordIfItsCallIsCancelled() throws InterruptedException {
+        var queued = IntStream.range(0, 100)
+                .mapToObj(i -> root.start(
+                        Methods.USER_ADD,
+                        AuthUserAddRequest.newBuilder()
+                                .setName("queued" + i)
+                                .setPassword("secret")
+                                .build()))
+                .toList();
+        queued.get(0).next();
+        queued.forEach(EtcdClient.Exchange::close);
+        addUser(root, "after the queue", "secret");
+        assertThat(root.call(Methods.USER_LIST).getUsersList())
+                .contains("queued0")
+                .doesNotContain("queued99");
     }
 
     @Test
