@@ -41,6 +41,9 @@ public final class GeneratedSuite {
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
+    /** A full queue has 256 changes of up to two hashes each, and a slow processor needs a second per hash. */
+    private static final Duration PASSWORD_QUEUE_WAIT_MAX = Duration.ofSeconds(512);
+
     /** The memory that the server's limits assume per connection or call. */
     private static final int ITEM_BYTES = 8 << 10;
 
@@ -180,7 +183,9 @@ public final class GeneratedSuite {
     /** Waits for the outcomes. A long-lived call may have none, for example if it waits for a lock. */
     private static void settle(List<RawCall> calls, Method<?, ?> method) throws Exception {
         boolean mayWait = method.kind().isLongLived();
-        if (!awaitAll(calls, call -> mayWait ? call.written : call.outcome, WAIT_MAX)) {
+        boolean hashes = method.equals(Methods.USER_ADD) || method.equals(Methods.USER_CHANGE_PASSWORD);
+        if (!awaitAll(
+                calls, call -> mayWait ? call.written : call.outcome, hashes ? PASSWORD_QUEUE_WAIT_MAX : WAIT_MAX)) {
             throw new TimeoutException("calls of " + method.name() + " got no response");
         }
         awaitAll(calls, call -> call.outcome, Duration.ofMillis(8 + 2L * calls.size()));
