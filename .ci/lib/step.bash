@@ -13,6 +13,8 @@ PATH=$PATH:/usr/sbin:/sbin
 # For short-lived JVMs, in which the optimizing compiler costs more CPU time than it saves.
 SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
+PROCESS_TESTS='io/balsa/process/*Test.java,io/balsa/advice/*Test.java'
+
 # Each tree gives the randomized tests new inputs, which a repeated run reproduces.
 SEED=$((16#${CI_TREE:0:12}))
 

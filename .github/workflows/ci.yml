@@ -12,11 +12,11 @@ permissions:
   contents: read
 
 jobs:
-  # A change runs the default groups. A nightly or manual run has one job for each group of a release.
+  # A change runs the default groups and the process tests. A nightly or manual run has one job for each group of a release.
   plan:
     runs-on: ubuntu-latest
     outputs:
-      groups: ${{ steps.list.outputs.groups || '["check short"]' }}
+      groups: ${{ steps.list.outputs.groups || '["check short", "processes"]' }}
     steps:
       - uses: actions/checkout@v5
       - id: list
