@@ -195,7 +195,7 @@ final class LockCommandTest {
                 "--ttl=10m",
                 "--check=" + check,
                 "--check-interval=50ms",
-                "--check-timeout=1s",
+                "--check-timeout=5s",
                 "--check-failures=2",
                 "--",
                 "sh",
@@ -219,7 +219,7 @@ final class LockCommandTest {
         await().atMost(LATE_MAX).until(() -> lock.holder().isPresent());
         awaitOutput("serving " + lock.holder().orElseThrow().fence());
         Files.createFile(directory.resolve("hang"));
-        awaitOutput("cause: the health check failed: it timed out after 1000 ms");
+        awaitOutput("cause: the health check failed: it timed out after 5000 ms");
         await().atMost(LATE_MAX).until(() -> lock.holder().isEmpty());
 
         // Java counts zombies as alive, so this also shows that a killed check is reaped.
