@@ -51,7 +51,7 @@
     <!-- But for what is published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.20.Final</netty.version>

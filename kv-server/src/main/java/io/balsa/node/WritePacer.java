@@ -25,7 +25,7 @@ final class WritePacer {
     /** A {@link WriteRequest} whose timeout has been converted to a deadline. */
     record Write(ByteBuffer command, long since, long deadlineTick, Consumer<WriteResult> reply) {}
 
-    private record Queued(Write write, int weight, long sequence, long expiryTick) {}
+    private record Queued(Write write, int weight, boolean waited, long sequence, long expiryTick) {}
 
     private record Lane(ArrayDeque<Queued> queue, WriteWindow window) {
         long firstSequence() {
@@ -61,7 +61,9 @@ final class WritePacer {
         } else if (light.queue().isEmpty() && lane.queue().isEmpty() && turnBytes < turnBytesMax && hasCapacity(lane)) {
             admit(lane, write, weight, false);
         } else {
-            lane.queue().add(new Queued(write, weight, sequence++, (tick + write.deadlineTick()) / 2));
+            // Waiting only for light writes reveals nothing about the cost of a heavy one.
+            boolean waited = !WriteWeight.isHeavy(weight) || !hasCapacity(lane);
+            lane.queue().add(new Queued(write, weight, waited, sequence++, (tick + write.deadlineTick()) / 2));
         }
     }
 
@@ -75,7 +77,7 @@ final class WritePacer {
         }
         for (Lane lane = next(); lane != null && turnBytes < turnBytesMax; lane = next()) {
             Queued first = lane.queue().remove();
-            admit(lane, first.write(), first.weight(), true);
+            admit(lane, first.write(), first.weight(), first.waited());
         }
     }
 

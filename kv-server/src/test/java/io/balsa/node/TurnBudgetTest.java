@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No turn does much more than its budget, and what waits gets the result that it would have had without a budget. */
 final class TurnBudgetTest {
@@ -211,6 +212,29 @@ final class TurnBudgetTest {
 
         assertThat(outcomes()).hasSize(VALUES + 1);
         assertThat(outcomes().subList(5, VALUES + 1)).hasOnlyElementsOfType(Outcome.Written.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void burstOfLargeTransactionsEntersTheLogOneAtATime(int earlierPuts) {
+        fill();
+        run(List.of(write(new Command.Txn(List.of(), List.of(), List.of())))); // Activates the command version.
+        written.clear();
+        long lastPut = log.last().index() + earlierPuts;
+        List<TxnCondition> conditions = IntStream.range(0, 128)
+                .<TxnCondition>mapToObj(
+                        i -> new TxnCondition.FieldIs(Key.of("k" + i % VALUES), TxnCondition.Field.VERSION, 1))
+                .toList();
+        List<Input> inputs = new ArrayList<>(Collections.nCopies(earlierPuts, write(put(0))));
+        inputs.addAll(Collections.nCopies(10, write(new Command.Txn(conditions, List.of(), List.of()))));
+
+        for (boolean more = loop.turn(inputs); more; more = loop.turn(List.of())) {
+            assertThat(log.last().index() - Math.max(lastPut, machine.lastApplied()))
+                    .as("transactions that a lease renewal would wait for")
+                    .isLessThanOrEqualTo(1);
+        }
+
+        assertThat(outcomes()).hasSameSizeAs(inputs);
     }
 
     @Test
