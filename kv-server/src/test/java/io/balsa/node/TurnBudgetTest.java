@@ -39,7 +39,8 @@ final class TurnBudgetTest {
     private final MemoryState state = new MemoryState();
     private final KvStateMachine machine = new KvStateMachine(state);
     private final MemoryLog log = new MemoryLog();
-    private final RaftLoop loop = TestLoop.of(machine, log, envelopes -> {}, Observer.NONE, new NodeId(1));
+    private final RaftLoop loop =
+            TestLoop.of(machine, log, VoterRecorder.NONE, envelopes -> {}, Observer.NONE, () -> 0, new NodeId(1));
     private final List<WriteResult> written = new ArrayList<>();
     private final List<ReadResult> read = new ArrayList<>();
 
