@@ -114,7 +114,8 @@ public final class RaftLoop {
         this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
         this.proposals = new Proposals(raft, versions, leaseClock, stamper, stateMachine);
         this.writes = new PendingWrites(observer);
-        this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
+        this.admission = new WriteAdmission(
+                raft, proposals, writes, observer, nanoClock, timeouts, budget, stateMachine.valueSizes());
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
         AbandonedWaiters waiters = new AbandonedWaiters(stateMachine, proposals);
         this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, waiters, budget, nanoClock);

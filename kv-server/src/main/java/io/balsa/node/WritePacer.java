@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.kv.machine.ValueSizes;
 import io.balsa.raft.Raft;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ final class WritePacer {
 
     private final Raft raft;
     private final long turnBytesMax;
+    private final ValueSizes valueSizes;
     private final Consumer<Write> propose;
     private final Lane light;
     private final Lane heavy;
@@ -44,9 +46,10 @@ final class WritePacer {
     private long indexBeforeTurn;
     private long tick;
 
-    WritePacer(Raft raft, long turnWork, Consumer<Write> propose) {
+    WritePacer(Raft raft, long turnWork, ValueSizes valueSizes, Consumer<Write> propose) {
         this.raft = raft;
         this.turnBytesMax = turnWork;
+        this.valueSizes = valueSizes;
         this.propose = propose;
         this.light = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
         this.heavy = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
@@ -95,6 +98,9 @@ final class WritePacer {
     private void admit(Lane lane, Write write, int weight, boolean waited) {
         turnBytes += write.command().remaining();
         if (raft.isLeader()) {
+            if (lane.window().needsSample(weight)) {
+                lane.window().sampled(valueSizes.of(write.command()), weight);
+            }
             lane.window().add(write.command().remaining(), weight, waited);
         }
         propose.accept(write);

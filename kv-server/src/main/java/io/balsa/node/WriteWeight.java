@@ -26,12 +26,6 @@ public final class WriteWeight {
     private static final int ACCESS_COMMAND = 32;
     private static final int RANGE_DELETE = 256;
 
-    /** A transaction with more conditions and operations than this is large. */
-    private static final int SMALL_TXN_PARTS_MAX = 32;
-
-    /** With this factor, 128 conditions fill the {@link WriteWindow} until their real cost has been measured. */
-    private static final int LARGE_TXN_FACTOR = 5;
-
     private static final Weigher WEIGHER = new Weigher();
 
     private WriteWeight() {}
@@ -112,9 +106,7 @@ public final class WriteWeight {
             for (TxnCondition condition : txn.conditions()) {
                 weight += of(condition);
             }
-            int operations = Math.max(txn.then().size(), txn.otherwise().size());
-            int parts = txn.conditions().size() + operations;
-            return parts > SMALL_TXN_PARTS_MAX ? weight + (LARGE_TXN_FACTOR - 1) * parts : weight;
+            return weight;
         }
 
         @Override

@@ -12,10 +12,15 @@ final class WriteWindow {
 
     /**
      * The limit on the total {@link WriteWeight} of in-flight writes whose real cost has not been measured yet. The
-     * Java client's largest batch just fits. Each write may have to read 1 MiB, so a higher limit could delay the lease
-     * renewals that are queued behind these writes.
+     * Java client's largest batch just fits. This bounds the costs that samples miss, such as those of range deletes.
      */
     private static final int UNMEASURED_WEIGHT_MAX = 520;
+
+    /**
+     * The total {@link WriteWeight} between two samples. Looking up every write's values would slow down small writes.
+     * It is prime, so that samples do not keep falling on the same position of a repeating batch.
+     */
+    private static final int SAMPLE_INTERVAL = 31;
 
     /** The target time for committing and applying a full window of writes. */
     private static final long TARGET_TICKS = 200 / Timeouts.TICK_MILLIS;
@@ -34,6 +39,7 @@ final class WriteWindow {
     private final ArrayDeque<Group> groups = new ArrayDeque<>();
     private long limit;
     private long estimate;
+    private long weightSinceSample;
     private long turnWeight;
     private long turnBytes;
     private long turnEstimate;
@@ -42,8 +48,8 @@ final class WriteWindow {
     private long measuredWork;
 
     /**
-     * The measured cost of recent writes, divided by their {@link WriteWeight}. It excludes the cost that is due to the
-     * size of the commands.
+     * The measured or sampled cost of recent writes, divided by their {@link WriteWeight}. It excludes the cost that is
+     * due to the size of the commands.
      */
     private long workPerWeight;
 
@@ -60,6 +66,20 @@ final class WriteWindow {
         return estimate < limit;
     }
 
+    /** Returns whether {@link #sampled} must be called before a write of this weight is added. */
+    boolean needsSample(int weight) {
+        return weightSinceSample + weight > SAMPLE_INTERVAL;
+    }
+
+    /**
+     * Records the size of the stored values that the next write will read. This reveals a burst of writes to large
+     * values before the first of them has been applied.
+     */
+    void sampled(long valueBytes, int weight) {
+        weightSinceSample = 0;
+        workPerWeight = Math.max(workPerWeight, valueBytes / weight);
+    }
+
     /**
      * Adds a write's estimated cost to the window.
      *
@@ -72,6 +92,7 @@ final class WriteWindow {
         long work = Math.max((long) WORK_PER_BYTE * bytes, weight * each);
         estimate += work;
         turnEstimate += work;
+        weightSinceSample += weight;
         turnWeight += weight;
         turnBytes += bytes;
     }

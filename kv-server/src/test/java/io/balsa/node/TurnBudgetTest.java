@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No turn does much more than its budget, and what waits gets the result that it would have had without a budget. */
@@ -236,6 +237,50 @@ final class TurnBudgetTest {
         }
 
         assertThat(outcomes()).hasSameSizeAs(inputs);
+    }
+
+    static List<Command> smallCommandsThatReadALargeValue() {
+        Key key = Key.of("k0");
+        Precondition failing = new Precondition.ModRevision(1_000);
+        Command.Txn txn = new Command.Txn(
+                List.of(new TxnCondition.FieldIs(key, TxnCondition.Field.VERSION, 1)), List.of(), List.of());
+        return List.of(
+                new Command.Delete(key, failing, false),
+                new Command.Put(key, ByteBuffer.allocate(1), failing, false),
+                txn,
+                new Command.Txn(List.of(), List.of(new TxnOperation.Nested(txn)), List.of()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("smallCommandsThatReadALargeValue")
+    void burstOfWritesToLargeValuesDoesNotFillTheLog(Command command) {
+        fill();
+        run(List.of(write(command))); // Activates the command version.
+        for (int earlierPuts : new int[] {0, 2_000}) {
+            IntStream.range(0, 30).forEach(i -> run(List.of(write(smallPut("cheap"))))); // Lowers the estimate.
+            written.clear();
+            long lastPut = log.last().index() + earlierPuts;
+            List<Input> inputs = new ArrayList<>(Collections.nCopies(earlierPuts, write(smallPut("cheap"))));
+            inputs.addAll(Collections.nCopies(1_024, write(command)));
+
+            for (boolean more = loop.turn(inputs); more; more = loop.turn(List.of())) {
+                assertThat(log.last().index() - Math.max(lastPut, machine.lastApplied()))
+                        .as("writes that a lease renewal would wait for, after %d small puts", earlierPuts)
+                        .isLessThanOrEqualTo(64);
+            }
+
+            assertThat(outcomes()).hasSameSizeAs(inputs);
+        }
+    }
+
+    @Test
+    void batchOfWritesToSmallValuesEntersTheLogAtOnce() {
+        fill();
+        long before = log.last().index();
+
+        loop.turn(Collections.nCopies(512, write(smallPut("cheap"))));
+
+        assertThat(log.last().index() - before).isEqualTo(512);
     }
 
     @Test

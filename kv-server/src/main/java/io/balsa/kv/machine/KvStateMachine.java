@@ -167,6 +167,10 @@ public final class KvStateMachine {
         return readAhead.proceed(command, workMax);
     }
 
+    public ValueSizes valueSizes() {
+        return new ValueSizes(state);
+    }
+
     /** Returns whether an entry is partly applied. Until it completes, no key may be read and no entry applied. */
     public boolean isApplying() {
         return !pending.isEmpty();
