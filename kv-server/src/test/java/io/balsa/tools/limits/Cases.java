@@ -1,6 +1,7 @@
 package io.balsa.tools.limits;
 
 import static io.balsa.tools.limits.Case.Kind.LARGE_RESPONSE;
+import static io.balsa.tools.limits.Case.Kind.SLOW_ENTRY;
 import static io.balsa.tools.limits.Case.Kind.STREAM;
 
 import io.balsa.api.batch.BinaryBodies;
@@ -138,7 +139,8 @@ public final class Cases {
                 Case.of("POST /v1/txn", "get", "/v1/txn").withBody(txnOfGets(1)).as(LARGE_RESPONSE),
                 Case.of("POST /v1/txn", "128 conditions", "/v1/txn")
                         .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
-                                + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}"));
+                                + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}")
+                        .as(SLOW_ENTRY));
     }
 
     private static List<Case> leasesAndLocks(long lease) {
@@ -283,7 +285,8 @@ public final class Cases {
                 Case.of("POST /v1/txn", "128 conditions and deletes", "/v1/txn")
                         .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(172 + i) + "\",\"exists\":true}")
                                 + ",\"then\":" + array(128, i -> "{\"delete\":{\"key\":\"" + large(50 + i) + "\"}}")
-                                + "}"),
+                                + "}")
+                        .as(SLOW_ENTRY),
                 Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/"),
                 Case.of("DELETE /v1/leases/{id}", "10,000 keys", "/v1/leases/" + lease)
                         .expecting("200|404 .*"),
