@@ -21,6 +21,11 @@ public final class PacedReads extends ChannelDuplexHandler {
         this.pacer = pacer;
     }
 
+    /** Returns whether the connection is waiting for a time slice. */
+    public boolean isPaused() {
+        return resume != null;
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         pauseIfBusy(context);

@@ -40,6 +40,7 @@ final class ClientConnection {
     /** The position in the channel's pipeline between the HTTP codec and TLS. */
     private final ChannelHandlerContext belowHttp;
 
+    private final PacedReads reads;
     private final HeaderLineLimit headerLines = new HeaderLineLimit(this);
     private final Set<ServerCall<?, ?>> calls = new HashSet<>();
     private @Nullable HttpVersion protocol;
@@ -57,7 +58,8 @@ final class ClientConnection {
         channel.pipeline().addAfter(belowHttp.name(), null, headerLines);
         // Many new connections or large uploads must not delay a small, urgent request such as a lease renewal. So read
         // from each socket only once per pass of the event loop, and from only some of the busy ones.
-        channel.pipeline().addAfter(belowHttp.name(), null, new PacedReads(dispatcher.reading));
+        reads = new PacedReads(dispatcher.reading);
+        channel.pipeline().addAfter(belowHttp.name(), null, reads);
         channel.config()
                 .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                 .maxMessagesPerRead(1);
@@ -142,6 +144,9 @@ final class ClientConnection {
 
     void sweep(long nowMillis, boolean leaderless) {
         List.copyOf(calls).forEach(call -> call.sweep(nowMillis, leaderless));
+        if (protocol == null && reads.isPaused()) {
+            idleSinceMillis = nowMillis; // The first request may be waiting in the socket.
+        }
         PortLimits config = dispatcher.environment.budgets().limits();
         long idleMillis = calls.isEmpty() ? nowMillis - idleSinceMillis : 0;
         // gRPC clients keep idle HTTP/2 connections on purpose; TCP keep-alive finds the dead ones.

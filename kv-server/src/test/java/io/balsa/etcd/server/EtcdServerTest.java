@@ -40,6 +40,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -113,6 +114,30 @@ final class EtcdServerTest {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout((int) EtcdClient.WAIT_MAX.toMillis());
         return socket;
+    }
+
+    @Test
+    void headerTimeoutExcludesTheTimeThatABusyServerDoesNotRead(@TempDir Path own) throws IOException {
+        String body = "{\"create_request\":{\"key\":\""
+                + Base64.getEncoder().encodeToString(EchoServer.BUSY.toByteArray()) + "\"}}";
+        byte[] request = ("POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                        + body)
+                .getBytes(StandardCharsets.US_ASCII);
+        List<Socket> sockets = new ArrayList<>();
+        // The requests keep both event loops busy for 6 s, which is twice the timeout.
+        try (EchoServer busy = new EchoServer(vertx, own, ClientLimits.DEFAULT, 3_000)) {
+            for (int i = 0; i < 600; i++) {
+                sockets.add(socket(busy.port));
+                sockets.get(i).getOutputStream().write(request);
+            }
+            for (Socket socket : sockets) {
+                assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
     }
 
     @ParameterizedTest
