@@ -287,7 +287,7 @@ public final class Cases {
                                 + ",\"then\":" + array(128, i -> "{\"delete\":{\"key\":\"" + large(50 + i) + "\"}}")
                                 + "}")
                         .as(SLOW_ENTRY),
-                Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/"),
+                Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/").as(SLOW_ENTRY),
                 Case.of("DELETE /v1/leases/{id}", "10,000 keys", "/v1/leases/" + lease)
                         .expecting("200|404 .*"),
                 Case.of("DELETE /v1/kv", "10,000 keys each", client -> "/v1/kv?prefix=small/" + client % 10));
