@@ -79,8 +79,9 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
-# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21).
-TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=2000)
+# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21.0.1). Older
+# updates do not know the flag. Up to 17.0.11 and 21.0.2 it is experimental, and the JVM rejects it unless it is unlocked first.
+TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
 
 # Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
 # and only for methods that are called thousands of times.
