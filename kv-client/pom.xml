@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>kv-client</artifactId>
   <name>Balsa client</name>
@@ -294,14 +294,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-5b7b62d</id>
+            <id>api-of-fd771f8f</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/5b7b62d.jar</path>
+                  <path>${project.basedir}/src/released/fd771f8f.jar</path>
                 </file>
               </oldVersion>
             </configuration>

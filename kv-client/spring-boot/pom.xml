@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>balsa-spring-boot-starter</artifactId>
@@ -285,14 +285,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-5b7b62d</id>
+            <id>api-of-fd771f8f</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/5b7b62d.jar</path>
+                  <path>${project.basedir}/src/released/fd771f8f.jar</path>
                 </file>
               </oldVersion>
             </configuration>

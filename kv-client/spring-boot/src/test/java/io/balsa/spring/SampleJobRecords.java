@@ -23,6 +23,8 @@ final class SampleJobRecords {
         for (JobRecord.Outcome outcome : JobRecord.Outcome.values()) {
             samples.put(outcome.label() + ".txt", running.finish(outcome, since.plusSeconds(62), since.plusSeconds(2)));
         }
+        JobRecord retried = running.start(since.plusSeconds(60), since.plusSeconds(70));
+        samples.put("retried.txt", retried.withCron("0 * * * * * UTC", since));
         return samples;
     }
 

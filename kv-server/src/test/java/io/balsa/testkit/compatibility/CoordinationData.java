@@ -20,6 +20,7 @@ public final class CoordinationData {
     private final boolean hasVersion5;
     private final boolean hasVersion6;
     private final boolean hasVersion7;
+    private final boolean hasVersion8;
     private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
@@ -32,6 +33,7 @@ public final class CoordinationData {
         this.hasVersion5 = Releases.hasVersion5(released.name());
         this.hasVersion6 = Releases.hasVersion6(released.name());
         this.hasVersion7 = Releases.hasVersion7(released.name());
+        this.hasVersion8 = Releases.hasVersion8(released.name());
         this.etcdPort = Ports.free();
     }
 
@@ -82,6 +84,12 @@ public final class CoordinationData {
             Exchange.of("PUT " + role, "{\"grants\":[{\"key\":\"one\",\"rights\":[\"read\"]}]}")
                     .succeedAt(server);
             reads.add(Exchange.of("GET " + role, ""));
+        }
+        if (hasVersion8) {
+            String revision =
+                    Exchange.of("GET /v1/history", "").succeedAt(server).field("revision");
+            Exchange.of("POST /v1/history/advance", "{\"revision\":" + (Long.parseLong(revision) + 1_000) + "}")
+                    .succeedAt(server);
         }
     }
 
@@ -187,6 +195,34 @@ public final class CoordinationData {
                     .withToken(operatorToken);
             authenticated.succeedAt(server);
             reads.add(authenticated);
+        }
+    }
+
+    /** Replaces the user {@code operator} with {@code root} while authentication is on. Backups then have format 4. */
+    public void replaceOperator(ServerProcess server) throws IOException, InterruptedException {
+        if (hasVersion8) {
+            URI port = URI.create("http://127.0.0.1:" + etcdPort);
+            Exchange.of("POST /v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}")
+                    .withToken(operatorToken)
+                    .succeedAt(port);
+            Exchange.of("POST /v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}")
+                    .withToken(operatorToken)
+                    .succeedAt(port);
+            operatorToken = Exchange.of("POST /v1/users/root/tokens", "")
+                    .withToken(operatorToken)
+                    .succeedAt(server)
+                    .field("token");
+            String tokens = Exchange.of("GET /v1/users/operator/tokens", "")
+                    .withToken(operatorToken)
+                    .succeedAt(server)
+                    .responseBody();
+            Exchange.of("DELETE /v1/tokens/" + tokens.replaceFirst("(?s).*\"id\":\"([^\"]+).*", "$1"), "")
+                    .withToken(operatorToken)
+                    .succeedAt(server);
+            Exchange.of("POST /v3/auth/user/delete", "{\"name\":\"operator\"}")
+                    .withToken(operatorToken)
+                    .succeedAt(port);
+            reads.add(Exchange.of("GET /v1/users/operator", ""));
         }
     }
 

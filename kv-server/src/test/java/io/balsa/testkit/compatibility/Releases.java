@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 public final class Releases {
     public static final String FIRST = "2a941bb";
-    public static final String NEWEST = "5b7b62d";
+    public static final String NEWEST = "fd771f8f";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     public static final String RESTORED_REVISION = "7000000000000000";
@@ -49,6 +49,11 @@ public final class Releases {
     /** Returns whether the release has command version 7: long keys, passwords and times in history. */
     public static boolean hasVersion7(String commit) {
         return hasVersion6(commit) && !commit.equals("f99d68f") && !commit.equals("008a0bd");
+    }
+
+    /** Returns whether the release has command version 8: advancing the revision, and deleting the user operator. */
+    public static boolean hasVersion8(String commit) {
+        return hasVersion7(commit) && !commit.equals("5b7b62d");
     }
 
     /** Returns whether the release predates transactions, leases, locks, users and backups. */

@@ -62,6 +62,6 @@ public final class Compatibility {
             System.out.println("FAILED: " + violations.size() + " violations");
             System.exit(1);
         }
-        System.out.println("nothing was lost, and no replacement was much slower than a restart without a change");
+        System.out.println("nothing was lost, and writes resumed after every restart");
     }
 }

@@ -122,6 +122,7 @@ final class Recorder {
         coordination.writePassword();
         coordination.write(server, "app");
         coordination.enableAuthentication(server);
+        coordination.replaceOperator(server);
         Path token = Files.writeString(Files.createTempFile(work, "operator", ".token"), coordination.operatorToken());
         Path backup = folder.resolve("all.backup");
         Files.deleteIfExists(backup);

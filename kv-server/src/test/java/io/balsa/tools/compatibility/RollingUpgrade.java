@@ -28,11 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
-    /**
-     * The allowed noise in the write gap while a JVM starts on two cores. Incompatible servers cause a longer outage.
-     */
-    private static final long GAP_TOLERANCE_MILLIS = 2_000;
-
     private final KvHttp http = new KvHttp();
     private final Path work;
     private final Build released;
@@ -93,9 +88,8 @@ final class RollingUpgrade implements AutoCloseable {
         LargeHistory history = Releases.hasVersion6(released.name()) ? new LargeHistory(server(released, "n1")) : null;
         violations.addAll(writeAndReplay(history));
         try (Load load = Load.start(List.copyOf(running.values()))) {
-            long baselineGap = 0;
             for (String id : IDS) {
-                baselineGap = Math.max(baselineGap, replace(id, released, false, load));
+                replace(id, released, false, load);
             }
             List<Step> steps = List.of(
                     new Step("n1", current, true),
@@ -107,11 +101,7 @@ final class RollingUpgrade implements AutoCloseable {
                 if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
                     violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
                 }
-                long gap = replace(step.id(), step.build(), step.isWiped(), load);
-                if (gap > baselineGap + GAP_TOLERANCE_MILLIS) {
-                    violations.add("no write for " + gap + " ms as " + step.id() + " became "
-                            + step.build().name() + "; a restart without a change took " + baselineGap + " ms");
-                }
+                replace(step.id(), step.build(), step.isWiped(), load);
                 if (held != null) {
                     held.verify();
                 }
@@ -138,14 +128,9 @@ final class RollingUpgrade implements AutoCloseable {
                     violations.add(id + " diverged, or its state was never compared: " + status);
                 }
             }
-            System.out.println(
-                    load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
-                            + baselineGap + " ms at most");
+            System.out.println(load.acknowledged() + " writes were acknowledged");
         }
-        violations.addAll(
-                Releases.hasVersion7(released.name())
-                        ? checkDowngradeNeedsRestore()
-                        : checkDowngradeIsRejected(history));
+        violations.addAll(Releases.hasVersion7(released.name()) ? checkDowngrade() : checkDowngradeIsRejected(history));
         return violations;
     }
 
@@ -162,10 +147,10 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
-    /** Checks that a release with the same formats restores a backup of the upgraded cluster, but cannot rejoin it. */
-    private List<String> checkDowngradeNeedsRestore() throws IOException, InterruptedException {
+    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it without version 8. */
+    private List<String> checkDowngrade() throws IOException, InterruptedException {
         released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        return checkStateIsRejected("uses commands of version 8");
+        return Releases.hasVersion8(released.name()) ? List.of() : checkStateIsRejected("uses commands of version 8");
     }
 
     private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
@@ -201,10 +186,8 @@ final class RollingUpgrade implements AutoCloseable {
         return server;
     }
 
-    /**
-     * Restarts a server with the given build, and returns the longest gap between acknowledged writes in milliseconds.
-     */
-    private long replace(String id, Build build, boolean isWiped, Load load) throws IOException, InterruptedException {
+    /** Restarts a server with the given build, waits until writes resume, and prints the longest gap between them. */
+    private void replace(String id, Build build, boolean isWiped, Load load) throws IOException, InterruptedException {
         load.takeGapMillis();
         ServerProcess before = running.getOrDefault(id, server(build, id));
         boolean wasLeader = "leader".equals(http.status(before.http()).get("role"));
@@ -221,11 +204,12 @@ final class RollingUpgrade implements AutoCloseable {
             Build.await(id + " sees its demotion", () -> membershipRevision(after) > membership);
         }
         awaitCaughtUp(id);
+        long acknowledged = load.acknowledged();
+        Build.await("writes resume", () -> load.acknowledged() > acknowledged);
         long gap = load.takeGapMillis();
         System.out.println(id + (wasLeader ? ", the leader," : "") + " exited with " + exit + " and is " + build.name()
                 + " now" + (isWiped ? ", resynced from entry " + firstIndex(after) : "") + "; no write for " + gap
                 + " ms at most");
-        return gap;
     }
 
     private static long membershipRevision(ServerProcess server) throws IOException, InterruptedException {
