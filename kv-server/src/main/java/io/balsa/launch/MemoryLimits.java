@@ -2,8 +2,10 @@ package io.balsa.launch;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.health.ControlGroup;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 
 /**
  * The memory that the JVM may use, from which the sizes of the server's buffers are derived.
@@ -35,7 +37,7 @@ record MemoryLimits(long totalBytes, long heapBytes, long directBytes) {
                 Math.min(
                         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
                                 .getTotalMemorySize(),
-                        maxRam()),
+                        Math.min(maxRam(), new ControlGroup(Path.of("/"), "self").memoryBytes())),
                 Runtime.getRuntime().maxMemory(),
                 PlatformDependent.maxDirectMemory());
     }

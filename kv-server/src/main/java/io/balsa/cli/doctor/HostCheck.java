@@ -1,15 +1,12 @@
 package io.balsa.cli.doctor;
 
 import com.sun.management.OperatingSystemMXBean;
-import java.io.IOException;
+import io.balsa.health.ControlGroup;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks the memory, processors, open file limit and JDK available to a server. */
 final class HostCheck {
@@ -21,7 +18,7 @@ final class HostCheck {
     private static final int LTS_INTERVAL = 4; // Every fourth Java release from 17 on has long-term support.
     private static final int OLDEST_LTS = 17;
 
-    private final Path root;
+    private final ControlGroup group;
     private final String process;
 
     /**
@@ -31,13 +28,14 @@ final class HostCheck {
      * @param process the running server's process ID, or {@code self}
      */
     HostCheck(Path root, String process) {
-        this.root = root;
+        this.group = new ControlGroup(root, process);
         this.process = process;
     }
 
     void run(Diagnosis diagnosis) {
-        // In a container, the JVM reports the container's memory limit.
-        memory(ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize(), diagnosis);
+        long total =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        memory(Math.min(total, group.memoryBytes()), diagnosis);
         processors(diagnosis);
         files(diagnosis);
         java(Runtime.version(), diagnosis);
@@ -56,13 +54,7 @@ final class HostCheck {
 
     /** Checks the cgroup's CPU quota. A throttled leader pauses until the next period, which can cause an election. */
     private void processors(Diagnosis diagnosis) {
-        lines("proc/" + process + "/cgroup")
-                .filter(line -> line.startsWith("0::"))
-                .findFirst()
-                .map(line -> line.substring("0::".length()).replaceFirst("^/+", ""))
-                .flatMap(group -> lines("sys/fs/cgroup/" + group + "/cpu.max")
-                        .findFirst()
-                        .or(() -> lines("sys/fs/cgroup/cpu.max").findFirst()))
+        group.setting("cpu.max")
                 .map(line -> line.split(" ", -1))
                 .filter(parts -> parts.length == 2 && !parts[0].equals("max"))
                 .ifPresent(parts -> {
@@ -84,7 +76,7 @@ final class HostCheck {
     }
 
     private void files(Diagnosis diagnosis) {
-        Optional<String> limit = lines("proc/" + process + "/limits")
+        Optional<String> limit = group.lines("proc/" + process + "/limits")
                 .filter(line -> line.startsWith("Max open files"))
                 .map(line -> line.replaceFirst("Max open files +", "").replaceFirst(" .*", ""))
                 .findFirst();
@@ -122,15 +114,6 @@ final class HostCheck {
                     "Java " + version,
                     "this release no longer receives updates",
                     "Install the latest update of Java 25, 21 or 17.");
-        }
-    }
-
-    /** Returns the lines of a file, or an empty stream if it cannot be read. */
-    private Stream<String> lines(String file) {
-        try {
-            return Files.readAllLines(root.resolve(file)).stream();
-        } catch (IOException unreadable) {
-            return List.<String>of().stream();
         }
     }
 }

@@ -113,19 +113,21 @@ class LocalChecksTest {
     }
 
     @Test
-    void reportsLowCpuQuotaAndLowOpenFileLimit() throws IOException {
+    void reportsLowCgroupLimitsAndLowOpenFileLimit() throws IOException {
         write("proc/4711/cgroup", "0::/system.slice/balsa.service");
         write(
                 "proc/4711/limits",
                 "Limit  Soft Limit  Hard Limit  Units\nMax open files            1024                 4096                 files");
         write("sys/fs/cgroup/system.slice/balsa.service/cpu.max", "50000 100000");
+        write("sys/fs/cgroup/memory.max", "268435456");
         new HostCheck(directory, "4711").run(diagnosis);
-        assertThat(names()).contains("little-cpu", "few-open-files");
+        assertThat(names()).contains("little-memory", "little-cpu", "few-open-files");
         diagnosis.findings().clear();
         write("proc/4711/limits", "Max open files            65536                65536                files");
         write("sys/fs/cgroup/system.slice/balsa.service/cpu.max", "max 100000");
+        write("sys/fs/cgroup/system.slice/balsa.service/memory.max", "max");
         new HostCheck(directory, "4711").run(diagnosis);
-        assertThat(names()).doesNotContain("little-cpu", "few-open-files");
+        assertThat(names()).doesNotContain("little-memory", "little-cpu", "few-open-files");
     }
 
     private void write(String file, String text) throws IOException {
