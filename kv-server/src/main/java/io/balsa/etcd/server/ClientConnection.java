@@ -158,6 +158,10 @@ final class ClientConnection {
         }
     }
 
+    boolean isReadPaused() {
+        return reads.isPaused();
+    }
+
     /** Whether the client has stopped reading from the socket, as opposed to from one stream. */
     boolean isCongested() {
         return !channel.isWritable();

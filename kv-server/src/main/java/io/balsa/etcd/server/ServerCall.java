@@ -88,6 +88,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private boolean disconnected;
     private int pendingCallbacks;
     private long lingerSinceMillis = Long.MIN_VALUE;
+    private long lingerMillisMax = StallTimeouts.LINGER_MILLIS;
 
     ServerCall(ClientConnection connection, HttpServerRequest request, Wire wire, boolean isGrpc, Route<Q, R> route) {
         this.connection = connection;
@@ -480,9 +481,13 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     }
 
     private void endLingering(long nowMillis) {
+        if (connection.isReadPaused()) { // The rest of the request may be waiting in the socket.
+            lingerMillisMax =
+                    connection.dispatcher.environment.budgets().limits().bodyMillisMax();
+        }
         if (lingerSinceMillis == Long.MIN_VALUE || !writer.isIdle()) {
             lingerSinceMillis = nowMillis;
-        } else if (nowMillis - lingerSinceMillis > StallTimeouts.LINGER_MILLIS) {
+        } else if (nowMillis - lingerSinceMillis > lingerMillisMax) {
             connection.abort();
         }
     }

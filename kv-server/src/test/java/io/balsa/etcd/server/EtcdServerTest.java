@@ -45,6 +45,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Scanner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
@@ -116,13 +117,47 @@ final class EtcdServerTest {
         return socket;
     }
 
+    private static byte[] post(String path, String body) {
+        return ("POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static byte[] busyRequest() {
+        String key = Base64.getEncoder().encodeToString(EchoServer.BUSY.toByteArray());
+        return post("/v3/watch", "{\"create_request\":{\"key\":\"" + key + "\"}}");
+    }
+
+    @Test
+    @Tag("slow")
+    void connectionSurvivesARejectedUploadThatABusyServerDoesNotRead(@TempDir Path own) throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        int uploader = 100;
+        try (EchoServer busy = new EchoServer(vertx, own, ClientLimits.DEFAULT, 600_000)) {
+            for (int i = 0; i < 700; i++) {
+                sockets.add(socket(busy.port));
+                sockets.get(i)
+                        .getOutputStream()
+                        .write(i == uploader ? post("/unknown", " ".repeat(200_000)) : busyRequest());
+            }
+            for (int i = 0; i < sockets.size(); i++) {
+                assertThat(sockets.get(i).getInputStream().readNBytes(12))
+                        .asString()
+                        .endsWith(i == uploader ? "404" : "200");
+            }
+            sockets.get(uploader).getOutputStream().write(busyRequest());
+            try (Scanner responses = new Scanner(sockets.get(uploader).getInputStream(), StandardCharsets.US_ASCII)) {
+                assertThat(responses.findWithinHorizon("HTTP/1.1 200", 0)).isNotNull();
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
     @Test
     void headerTimeoutExcludesTheTimeThatABusyServerDoesNotRead(@TempDir Path own) throws IOException {
-        String body = "{\"create_request\":{\"key\":\""
-                + Base64.getEncoder().encodeToString(EchoServer.BUSY.toByteArray()) + "\"}}";
-        byte[] request = ("POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n"
-                        + body)
-                .getBytes(StandardCharsets.US_ASCII);
+        byte[] request = busyRequest();
         List<Socket> sockets = new ArrayList<>();
         // The requests keep both event loops busy for 6 s, which is twice the timeout.
         try (EchoServer busy = new EchoServer(vertx, own, ClientLimits.DEFAULT, 3_000)) {
