@@ -70,8 +70,8 @@
         (Thread/sleep 10))))
 
   db/Pause
-  (pause! [_ _ _] (signal! :-STOP))
-  (resume! [_ _ _] (signal! :-CONT))
+  (pause! [_ _ _] (when-not (gone?) (signal! :-STOP)))
+  (resume! [_ _ _] (when-not (gone?) (signal! :-CONT)))
 
   db/Primary
   (setup-primary! [_ _ _])
