@@ -38,7 +38,7 @@
     "register" [:partition]]
    ["a read does not wait until its index is applied" "register" [:pause :slow]]
    ["a restart forgets the revision" "register" [:restart]]
-   ["a pause counts as one tick" "lease-read" [:pause]]
+   ["a pause counts as one tick" "lease-read" [:stale-leader]]
    ["commits are not flushed" "register" [:power]]
    ["a transaction checks only its last condition" "txn" []]
    ["a watch can resume in the middle of a revision" "watch" []]

@@ -20,6 +20,7 @@
    :kill-all [:kill-all :start]
    :quorum [:kill-majority :start]
    :pause [:pause :resume]
+   :stale-leader [:pause-leader :resume-leader]
    :partition [:start-partition :stop-partition]
    :slow [:slow-links :fast-links]
    :slow-disk [:slow-down-disks :speed-up-disks]
@@ -113,6 +114,19 @@
 
 (defmethod invoke! :resume [test op]
   (run! #(signals/resume! (db/process test %)) (filter #(db/alive? test %) (:nodes test)))
+  op)
+
+(defmethod invoke! :pause-leader [{:keys [nodes] :as test} op]
+  (let [paused (filterv #(and % (signals/pause! (db/process test %))) [(db/leader test)])]
+    (doseq [leader paused, other (remove #{leader} nodes)]
+      (net/cut! (net-of test) other leader))
+    (assoc op :value paused :proof (proofs :stopped #(stops? (.pid (db/process test %))) paused))))
+
+;; The former leader handles its queued requests before it hears from its successor.
+(defmethod invoke! :resume-leader [test op]
+  (invoke! test {:f :resume})
+  (Thread/sleep 300)
+  (net/heal! (net-of test))
   op)
 
 (defmethod invoke! :rolling-restart [test {:keys [nodes] :as op}]

@@ -48,7 +48,7 @@
                   (onNext [_ _response] (deliver @renewal true))
                   (onError [_ failure] (swap! errors conj (jetcd/error failure)))
                   (onCompleted [_] (swap! errors conj :given-up))))
-    (db/await! test "a first renewal" #(realized? @renewal))
+    (db/await! test "a first renewal or its rejection" #(or (realized? @renewal) (seq @errors)))
     {:renewer renewer, :grant grant, :renewal renewal, :errors errors}))
 
 (defn- inspect!

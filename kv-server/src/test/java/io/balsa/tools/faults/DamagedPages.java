@@ -22,7 +22,7 @@ final class DamagedPages implements Scenario {
     private static final int PAGE_BYTES = 4096;
     private static final int FLIPS = 3;
 
-    private final Random random = new Random();
+    private final Random random = new Random(1);
 
     /** The same server in all rounds, because it may still be a learner when the next round starts. */
     private String victimId = "";

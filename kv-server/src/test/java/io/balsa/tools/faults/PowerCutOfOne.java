@@ -71,6 +71,10 @@ final class PowerCutOfOne implements Scenario {
         cluster.disk(victim).restorePower();
         cluster.start(List.of(victim, lagging));
         trial.load().awaitAcknowledged(20);
+        // Verify now: after a lost write, the third server could halt on the conflict with its own log.
+        trial.load().stop();
+        cluster.verify(List.of(victim, lagging));
+        trial.restartLoad();
         cluster.startAll();
         trial.count("power cuts of one survived");
     }

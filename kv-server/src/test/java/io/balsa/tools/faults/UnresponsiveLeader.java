@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 /** Suspends the leader until another one is elected, and checks that it serves no stale reads when it resumes. */
 final class UnresponsiveLeader implements Scenario {
     private static final int READS = 16;
+    private static final int READ_ATTEMPTS = 1_000;
     private static final int WRITES_BETWEEN = 30;
 
     /** The size of each write during the suspension. Catching up must take longer than handling a read. */
@@ -77,7 +78,7 @@ final class UnresponsiveLeader implements Scenario {
             writeAgain(trial, register, successor);
             List<CompletableFuture<Read>> reads = new ArrayList<>();
             for (int i = 0; i < READS; i++) {
-                reads.add(Load.readAsync(cluster.kv(), register, old));
+                reads.add(readUntilServed(cluster.kv(), register, old, READ_ATTEMPTS));
             }
             resume(cluster, old);
             for (CompletableFuture<Read> read : reads) {
@@ -90,6 +91,15 @@ final class UnresponsiveLeader implements Scenario {
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);
+    }
+
+    /** Retries a rejected read, because a server that was frozen for long reports itself as stuck until it thaws. */
+    private static CompletableFuture<Read> readUntilServed(
+            KvHttp kv, Register register, ServerProcess server, int attempts) {
+        return Load.readAsync(kv, register, server)
+                .thenCompose(read -> read == Read.REJECTED && attempts > 1
+                        ? readUntilServed(kv, register, server, attempts - 1)
+                        : CompletableFuture.completedFuture(read));
     }
 
     private void stop(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
