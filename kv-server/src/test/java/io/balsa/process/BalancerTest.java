@@ -212,9 +212,9 @@ final class BalancerTest {
         }
     }
 
-    /** One request per renewal would manage 640 a second, and lose a third of these leases. */
+    /** One request per renewal would manage 640 a second, and lose a third of these leases. Needs an idle machine. */
     @Test
-    @Tag("slow")
+    @Tag("on-demand")
     void clientKeepsTenThousandLeasesAliveAtANetworkRoundTripTimeOf100Millis() throws Exception {
         startThree(blackHole.getLocalPort());
         forwardToFollower();

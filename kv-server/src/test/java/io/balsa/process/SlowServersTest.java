@@ -53,14 +53,16 @@ final class SlowServersTest {
     void slowLeaderHandsOverAndIsNamedButEquallySlowServersDoNot() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startWithSlowDisks("slow-leader", 3, "standard", TIMEOUTS);
                 BalsaClient client = client(cluster)) {
-            ServerProcess slow = cluster.awaitLeader();
-            ServerProcess other = cluster.othersThan(slow).get(0);
-            String term = kv.status(slow.http()).get("term");
+            cluster.awaitLeader();
             cluster.servers().forEach(server -> server.disk().delay(Duration.ofMillis(150)));
             for (int i = 0; i < 30; i++) {
-                client.put("key", "all slow");
+                client.put("key", "all slow", CallOption.exactlyOnce());
             }
-            assertThat(kv.status(slow.http())).containsEntry("term", term);
+            ServerProcess slow = cluster.awaitLeader();
+            ServerProcess other = cluster.othersThan(slow).get(0);
+            assertThat(client.elections(100).elections())
+                    .isNotEmpty()
+                    .noneMatch(election -> election.trigger().equals("transfer"));
             assertThat(findings(other)).containsExactly("member-slow n1", "member-slow n2", "member-slow n3");
 
             cluster.othersThan(slow).forEach(server -> server.disk().heal());

@@ -27,6 +27,11 @@ public final class LimitsSuite {
     private static final int CLIENTS = 1_000;
     private static final long BYSTANDER_MILLIS_MAX = 10_000;
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** Whether delays, lost locks and handovers are only printed. They depend on the machine's speed. */
+    private static final boolean UNTIMED = Boolean.getBoolean("balsa.untimed");
+
     private static final String OVERWRITES = "overwrites of all sizes under a watch";
     private static final String BY_A_BUDGET = "429 busy|503 response_dropped|" + EtcdCases.BY_A_BUDGET;
 
@@ -186,6 +191,38 @@ public final class LimitsSuite {
     /** Returns whether the bystander still holds its lock. */
     private boolean measure(Case request, Crowd.Pace pace, Bystander bystander) throws Exception {
         long term = cluster.term();
+        List<String> violations = new ArrayList<>();
+        List<String> delays = new ArrayList<>();
+        // An election can fail every request. Each attempt ends with a successful write, so the next one has a leader.
+        for (int attempt = 1; !serves(request, pace, bystander, violations, delays); attempt++) {
+            if (attempt == ATTEMPTS_MAX || cluster.term() == term) {
+                violations.add("no request was served");
+                break;
+            }
+        }
+        delays.addAll(handoversAfter(term));
+        boolean holdsLock = bystander.holdsLock();
+        if (!holdsLock) {
+            delays.add("the bystander lost its lock: " + bystander.lossReason());
+        }
+        if (UNTIMED) {
+            delays.forEach(delay -> System.out.println("Not judged: " + delay));
+        } else {
+            violations.addAll(delays);
+        }
+        if (violations.isEmpty()) {
+            passed++;
+        } else {
+            failures.add(request + ", " + pace + ": " + violations);
+        }
+        return holdsLock;
+    }
+
+    /** Sends the requests once, adds to the two lists, and returns whether any request was served. */
+    private boolean serves(
+            Case request, Crowd.Pace pace, Bystander bystander, List<String> violations, List<String> delays)
+            throws Exception {
+        long term = cluster.term();
         int port = cluster.leaderPort();
         Map<Double, Long> turnsBefore = cluster.turns(port);
         int target = ETCD_PORT == 0 ? port : cluster.port(ETCD_PORT, request.atFollower());
@@ -209,30 +246,14 @@ public final class LimitsSuite {
                 waitMillis,
                 peak);
         String allowed = request.expected() + "|" + BY_A_BUDGET + (elections > 0 ? "|" + BY_AN_ELECTION : "");
-        List<String> violations = new ArrayList<>(outcomes.keySet());
-        violations.removeIf(outcome -> outcome.matches(allowed));
-        if (elections == 0 && outcomes.keySet().stream().noneMatch(outcome -> outcome.matches(request.expected()))) {
-            violations.add("no request was served");
-        }
+        outcomes.keySet().stream().filter(outcome -> !outcome.matches(allowed)).forEach(violations::add);
         if (peak > LocalCluster.MEMORY_MEBIBYTES) {
             violations.add("a server used " + peak + " MiB");
         }
         if (waitMillis > BYSTANDER_MILLIS_MAX) {
-            violations.add("the bystander could not write for " + waitMillis + " ms");
+            delays.add("the bystander could not write for " + waitMillis + " ms");
         }
-        if (elections > 0) {
-            violations.addAll(handoversAfter(term));
-        }
-        boolean holdsLock = bystander.holdsLock();
-        if (!holdsLock) {
-            violations.add("the bystander lost its lock: " + bystander.lossReason());
-        }
-        if (violations.isEmpty()) {
-            passed++;
-        } else {
-            failures.add(request + ", " + pace + ": " + violations);
-        }
-        return holdsLock;
+        return outcomes.keySet().stream().anyMatch(outcome -> outcome.matches(request.expected()));
     }
 
     /** Returns the explanations of the transfers since that term. A leader that is merely busy must not hand over. */

@@ -158,6 +158,9 @@ final class RawCall {
             } else if (frame instanceof Http2ResetFrame) {
                 ended(DISCONNECTED);
             }
+            if (frame instanceof Http2DataFrame data && data.isEndStream()) {
+                ended(DISCONNECTED); // A proxy can end a stream without trailers.
+            }
             ReferenceCountUtil.release(frame);
         }
 
