@@ -3,6 +3,11 @@ updates:
   - package-ecosystem: maven
     directory: /
     schedule: { interval: weekly }
+    # The version caps in docs/internals/dependencies.md.
+    ignore:
+      - { dependency-name: 'com.google.errorprone:*', versions: ['(2.42.0,)'] }
+      - { dependency-name: 'org.codehaus.mojo:exec-maven-plugin', versions: ['[3.7.0,)'] }
+      - { dependency-name: 'org.codehaus.mojo:flatten-maven-plugin', versions: ['[1.9.0,)'] }
     groups:
       # These must be updated together; see docs/internals/dependencies.md.
       network:
