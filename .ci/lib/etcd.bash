@@ -39,10 +39,3 @@ need_etcd() {
   [[ $("$ETCD" --version) =~ ^'etcd Version: 3.5.'([0-9]+) && ${BASH_REMATCH[1]} -ge ${ETCD_VERSION##*.} ]] ||
     fail "$ETCD is not version $ETCD_VERSION or a later 3.5"
 }
-
-# compare_with_etcd REQUESTS SEED [TEST]: compares three Balsa servers with the real etcd, and runs another test that needs it.
-compare_with_etcd() {
-  need_etcd
-  maven_tests "EtcdComparisonTest${3:+,$3}" -Dbalsa.etcd.home="${ETCD%/*}" \
-    -Dbalsa.etcd.requests="$1" -Dbalsa.etcd.seed="$2" -pl kv-server -am test
-}

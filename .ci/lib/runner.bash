@@ -1,53 +1,33 @@
 # shellcheck shell=bash
-# Runs and stops steps. Sourced by .ci/run, which defines the groups.
-# A run keeps its logs in $CI_RESULTS. Each result is appended to the ledger of the tree that was tested, as
-# "STEP passed|FAILED SECONDS LOG".
+# Runs and stops steps. Sourced by .ci/run, which defines the sets.
+# A run keeps its logs in $CI_RESULTS. Each result is appended to a ledger, as "STEP OUTCOME SECONDS COMMIT LOG".
 
 source .ci/lib/summary.bash
 
 STOP_TIMEOUT_SECONDS=30
-declare -A steps_of=()
-groups=() planned=() started=() failed=()
+planned=() started=() failed=()
 step_pid=
 
 usage() {
   cat <<'HELP'
-Usage: .ci/run [--keep-going] [release | GROUP... | STEP...]
-
-  .ci/run           run the groups check and short
-  .ci/run release   run the steps that have not yet passed for this exact tree, except the short forms
-  .ci/run NAME...   run these groups or steps; their results count for a release
-  --keep-going      start the remaining steps even after a failure
-  --list            list the groups and their steps
+Usage: .ci/run                    run the default set, and stop at the first failure
+       .ci/run release            run the release steps that have not yet passed for this version, then the default set
+       .ci/run nightly [STEP...]  run the nightly set, or these steps: long forms, a new seed, and limits on timing
+       .ci/run STEP...            run these steps; their results count for a release
+       .ci/run --list             list the sets and their steps
 
 Needs Debian, JDK 17, Maven, git and micromamba. As root, each step installs the packages that it needs. JDK25 is the home
-directory of JDK 25. Logs and results are kept in target/ci.
+directory of JDK 25, and CI_SEED replaces the seed. Logs and results are kept in target/ci.
 
 Exit codes: 0 passed; 1 a step failed, or skipped a check that is not in .ci/allowed-skips; 2 invalid arguments
 HELP
 }
 
-group() {
-  groups+=("$1")
-  steps_of[$1]=${*:2}
+# list_set NAME STEP...: a step's description is the second line of its file.
+list_set() {
+  local name
+  for name in "${@:2}"; do printf '%-8s %-18s %s\n' "$1" "$name" "$(sed -n '2s/^# //p' ".ci/steps/$name")"; done
 }
-
-# A step's description is the second line of its file.
-list_steps() {
-  local group name
-  for group in "${groups[@]}"; do
-    echo "$group"
-    for name in ${steps_of[$group]}; do
-      printf '  %-20s %s\n' "$name" "$(sed -n '2s/^# //p' ".ci/steps/$name")"
-    done
-  done
-}
-
-# Prints the hash of the working tree, including uncommitted changes and new files.
-tree_hash() (
-  export GIT_INDEX_FILE=$CI_RESULTS/index
-  git read-tree HEAD && git add --all && git write-tree
-)
 
 step_processes() { ps -o pid=,stat= -s "$step_pid" | awk '$2 !~ /^Z/ { print $1 }' || true; }
 
@@ -64,7 +44,9 @@ stop_step() {
 }
 
 run_step() {
-  local log=$CI_RESULTS/$1.log start=$SECONDS outcome=passed
+  local log=$CI_RESULTS/$1.log start=$SECONDS outcome=passed commit
+  commit=$(git describe --always --dirty --exclude '*')
+  echo "$1 unfinished 0 $commit ${log#"$PWD"/}" >>"$ledger"
   printf '\n== %s (started at %d s)\n' "$1" "$start"
   started+=("$1")
   : >"$log"
@@ -79,11 +61,7 @@ run_step() {
   wait $! || true
   stop_step
   check_skips "$1" >>"$log" || outcome=FAILED
-  if [[ $(tree_hash) != "$CI_TREE" ]]; then
-    echo "FAILED: files have changed during the run; see git status" >>"$log"
-    outcome=FAILED
-  fi
-  echo "$1 $outcome $((SECONDS - start)) ${log#"$PWD"/}" >>"$ledger"
+  echo "$1 $outcome $((SECONDS - start)) $commit ${log#"$PWD"/}" >>"$ledger"
   [[ $outcome == passed ]] || failed+=("$1")
 }
 
@@ -98,46 +76,35 @@ finish() {
   exit "$code"
 }
 
-usage_error() {
-  echo ".ci/run: $*" >&2
-  exit 2
-}
-
-# plan NAME: adds a step, or the steps of a group.
+# plan ARGUMENT...: sets CI_SET and the planned steps.
 plan() {
   local name
-  for name in ${steps_of[$1]:-$1}; do
-    [[ $name != */* && -f .ci/steps/$name ]] || usage_error "unknown group or step '$name'; see .ci/run --list"
-    [[ " ${planned[*]} " == *" $name "* ]] || planned+=("$name")
+  case $* in
+    --help | -h) usage && exit ;;
+    --list) list_set default "${DEFAULT[@]}" && list_set release "${RELEASE[@]}" && list_set nightly "${NIGHTLY[@]}" && exit ;;
+    '') CI_SET=default planned=("${DEFAULT[@]}") ;;
+    release) CI_SET=release planned=("${RELEASE[@]}" "${DEFAULT[@]}") ;;
+    nightly) CI_SET=nightly planned=("${NIGHTLY[@]}") ;;
+    'nightly '*) CI_SET=nightly planned=("${@:2}") ;;
+    *) CI_SET=steps planned=("$@") ;;
+  esac
+  for name in "${planned[@]}"; do
+    if [[ $name == */* || ! -f .ci/steps/$name ]]; then
+      echo ".ci/run: '$name' is not a step; see .ci/run --help and --list" >&2
+      exit 2
+    fi
   done
 }
 
 main() {
-  local name keep_going='' release=''
-  for name; do
-    case $name in
-      --help | -h) usage && exit ;;
-      --list) list_steps && exit ;;
-      --keep-going) keep_going=yes ;;
-      release) release=yes ;;
-      -* | '') usage_error "unknown option '$name'; see .ci/run --help" ;;
-      *) plan "$name" ;;
-    esac
-  done
-  if [[ -n $release ]]; then
-    ((${#planned[@]} == 0)) || usage_error "'release' cannot be combined with groups or steps"
-    for name in "${groups[@]}"; do [[ $name == short ]] || plan "$name"; done
-  elif ((${#planned[@]} == 0)); then
-    plan check
-    plan short
-  fi
-
-  mkdir -p target/ci/trees
-  CI_RESULTS=$(mktemp -d "$PWD/target/ci/$(date +%Y%m%d-%H%M%S)-XXX")
-  CI_TREE=$(tree_hash)
-  export CI_RESULTS CI_TREE
-  ledger=target/ci/trees/$CI_TREE
+  local name seed=1
+  plan "$@"
+  ledger=target/ci/results-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
+  [[ $CI_SET != nightly ]] || ledger+=-nightly seed=$((SRANDOM << 16))
+  mkdir -p target/ci
   touch "$ledger"
+  CI_RESULTS=$(mktemp -d "$PWD/target/ci/$(date +%Y%m%d-%H%M%S)-XXX")
+  export CI_RESULTS CI_SET CI_SEED=${CI_SEED:-$seed}
   bash -c 'source .ci/lib/step.bash && need ps procps'
   trap finish EXIT
   trap 'exit 129' HUP
@@ -145,7 +112,7 @@ main() {
   trap 'exit 143' TERM
 
   for name in "${planned[@]}"; do
-    [[ -n $release && $(last_result "$name") == passed* ]] || run_step "$name"
-    [[ ${#failed[@]} == 0 || -n $keep_going ]] || break
+    [[ $CI_SET == release && " ${RELEASE[*]} " == *" $name "* && $(last_result "$name") == passed* ]] || run_step "$name"
+    [[ ${#failed[@]} == 0 || $CI_SET != default ]] || break
   done
 }

@@ -15,9 +15,6 @@ SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
 PROCESS_TESTS='io/balsa/process/*Test.java,io/balsa/advice/*Test.java'
 
-# Each tree gives the randomized tests new inputs, which a repeated run reproduces.
-SEED=$((16#${CI_TREE:0:12}))
-
 trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
 
 fail() {
@@ -26,6 +23,8 @@ fail() {
 }
 
 skip() { echo "SKIPPED: $*"; }
+
+is_nightly() { [[ $CI_SET == nightly ]]; }
 
 # retry COMMAND...: for downloads only, never for tests.
 retry() { "$@" || { sleep 5 && "$@"; } || { sleep 30 && "$@"; }; }
@@ -58,22 +57,30 @@ install_packages() {
   retry apt_install "$@" >/dev/null || fail "cannot install the Debian packages $*"
 }
 
-# need_conda COMMAND [PACKAGE]: the same for conda-forge. Reports a skip and returns 1 if the package is unavailable.
-need_conda() {
-  local package=${2:-$1}
-  local prefix=$PWD/target/ci/tools/$package
-  PATH=$PATH:$prefix/bin # Last, so that it hides no system program.
-  ! command -v "$1" >/dev/null || return 0
-  if ! command -v micromamba >/dev/null; then
-    skip "$1: not installed, and micromamba is missing"
-    return 1
-  fi
-  echo "installing $package"
-  if ! retry micromamba create -y -q -p "$prefix" -c conda-forge --override-channels "$package"; then
-    skip "$1: cannot install $package from conda-forge"
-    return 1
-  fi
+# conda_install DIRECTORY PACKAGE...
+conda_install() {
+  echo "installing ${*:2}"
+  command -v micromamba >/dev/null || fail "micromamba is missing"
+  retry micromamba create -y -q -p "$1" -c conda-forge --override-channels "${@:2}" || fail "cannot install ${*:2} from conda-forge"
 }
+
+# need_conda COMMAND [PACKAGE]: like need, for conda-forge.
+need_conda() {
+  local prefix=$PWD/target/ci/tools/${2:-$1}
+  PATH=$PATH:$prefix/bin # Last, so that it hides no system program.
+  command -v "$1" >/dev/null || conda_install "$prefix" "${2:-$1}"
+}
+
+need_kubernetes() {
+  need jq
+  need openssl
+  need_conda kube-apiserver kubernetes-server
+  # Not the machine's own kubectl, which may be of another version or a cloud vendor's wrapper. Both programs are in this package.
+  need_conda kubectl-convert kubernetes-client
+  PATH=$(dirname "$(command -v kubectl-convert)"):$PATH
+}
+
+need_root() { ((EUID == 0)) || fail "this step needs root"; }
 
 # Without these, some JUnit tests are skipped.
 need_test_tools() {
@@ -103,20 +110,27 @@ need_dashboard_tools() {
   fi
 }
 
+# Prints the hash of the working tree, including uncommitted changes and new files.
+tree_hash() (
+  export GIT_INDEX_FILE=$CI_RESULTS/index
+  git read-tree HEAD && git add --all && git write-tree
+)
+
 # Builds all modules, once per tree.
 need_build() {
   need curl
-  [[ $(cat target/ci/built 2>/dev/null) != "$CI_TREE" || ! -e $JAR ]] || return 0
+  [[ $(cat target/ci/built 2>/dev/null) != "$(tree_hash)" || ! -e $JAR ]] || return 0
   echo "building"
   rm -f target/ci/built
   mvn -B -q -DskipTests package || fail "cannot build"
   record_build
 }
 
-record_build() { echo "$CI_TREE" >target/ci/built; }
+record_build() { tree_hash >target/ci/built; }
 
 need_harness() {
   need_fault_tools
+  need cc build-essential
   need_build
 }
 
@@ -133,6 +147,8 @@ isolated() {
   ((EUID != 0)) || prefix=(unshare --net bash -c 'ip link set lo up && exec "$@"' -)
   "${prefix[@]}" "$@" || fail "$*"
 }
+
+jepsen() { JEPSEN_JAVA_OPTS=$SHORT_RUN_JAVA_OPTS isolated jepsen/run "$@" --seed "$CI_SEED"; }
 
 # maven ARGUMENT...: runs tests, then reads their reports before a later run can overwrite them.
 maven() {
@@ -153,12 +169,12 @@ maven_on_build() {
 }
 
 # maven_tests CLASSES ARGUMENT...: runs the selected test classes, whatever their tier.
-# CLASSES is None to run no unit tests. Maven would silently ignore a pattern whose classes were renamed or moved.
+# Maven would silently ignore a pattern whose classes were renamed or moved.
 maven_tests() {
   local patterns pattern
   IFS=, read -ra patterns <<<"$1"
   for pattern in "${patterns[@]}"; do
-    [[ $pattern == None || -n $(git ls-files ":(glob)**/${pattern#!}.java") ]] || fail "no test class matches $pattern"
+    [[ -n $(git ls-files ":(glob)**/${pattern#!}.java") ]] || fail "no test class matches $pattern"
   done
   maven_on_build -Pfull -Dsurefire.failIfNoSpecifiedTests=false -Dtest="$1" "${@:2}"
 }

@@ -22,25 +22,21 @@ print_maven_results() {
   done
 }
 
-# last_result STEP: prints the outcome and duration of its latest run on this tree.
-last_result() { awk -v step="$1" 'BEGIN { last = "not-run 0" } $1 == step { last = $2 " " $3 } END { print last }' "$ledger"; }
+# last_result STEP: prints the outcome, duration and commit of its latest run.
+last_result() { awk -v step="$1" 'BEGIN { last = "not-run 0 -" } $1 == step { last = $2 " " $3 " " $4 } END { print last }' "$ledger"; }
 
 print_results() {
-  local group name outcome seconds total
-  printf '\n== Results for the tree %s\n' "${CI_TREE:0:12}"
-  for group in "${groups[@]}"; do
-    total=
-    for name in ${steps_of[$group]}; do
-      [[ " ${planned[*]} " == *" $name "* ]] || continue
-      read -r outcome seconds < <(last_result "$name")
-      [[ $outcome == not-run || " ${started[*]} " == *" $name "* ]] || outcome+=" earlier"
-      printf '%7s s    %-20s %s\n' "$seconds" "$name" "$outcome"
-      total=$((total + seconds))
-    done
-    [[ -z $total ]] || printf '%7s s  group %s\n' "$total" "$group"
+  local name outcome seconds commit total=0
+  printf '\n== Last results, from %s (this run: CI_SEED=%s)\n' "$ledger" "$CI_SEED"
+  for name in "${planned[@]}"; do
+    read -r outcome seconds commit < <(last_result "$name")
+    [[ $outcome == not-run || " ${started[*]} " == *" $name "* ]] || outcome+=" earlier"
+    printf '%7s s  %-18s %s at %s\n' "$seconds" "$name" "$outcome" "$commit"
+    # A step that fails and then passes without a change is flaky, which must not go unnoticed.
+    [[ $outcome != passed* ]] || sed -n "s/^$name FAILED [0-9]* $commit /           It also failed at this commit; see /p" "$ledger"
+    total=$((total + seconds))
   done
-  # A step that fails and then passes on the same tree is flaky, which must not go unnoticed.
-  awk -v run="${CI_RESULTS##*/}" '$2 == "FAILED" && !index($4, run) { print "Failed earlier on this tree: " $1 "; see " $4 }' "$ledger"
+  printf '%7s s  in total\n' "$total"
 }
 
 # allowed_because "STEP: MESSAGE": prints the allowlist's reason, or fails if the skip is not listed.

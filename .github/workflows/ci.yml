@@ -12,30 +12,30 @@ permissions:
   contents: read
 
 jobs:
-  # A change runs the default groups and the process tests. A nightly or manual run has one job for each group of a release.
+  # A change runs the default set. A nightly or manual run has one job for the release set, and one for each nightly step.
   plan:
     runs-on: ubuntu-latest
     outputs:
-      groups: ${{ steps.list.outputs.groups || '["check short", "processes"]' }}
+      runs: ${{ steps.list.outputs.runs || '[""]' }}
     steps:
       - uses: actions/checkout@v5
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "groups=$(.ci/run --list | grep -v -e '^ ' -e '^short$' | jq -Rcn '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "runs=$(.ci/run --list | awk '$1 == "nightly" { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
 
   run:
     needs: plan
-    name: ${{ matrix.group }}
+    name: ${{ matrix.run || 'default' }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        group: ${{ fromJSON(needs.plan.outputs.groups) }}
+        run: ${{ fromJSON(needs.plan.outputs.runs) }}
     container:
       image: node:20-bookworm
-      # The steps mount loop devices and create network namespaces.
-      options: --privileged --init --volume /dev:/dev
+      # The steps mount loop devices and create network namespaces. Podman's store in /tmp must not be on overlayfs.
+      options: --privileged --init --volume /dev:/dev --volume /tmp
     steps:
       - uses: actions/checkout@v5
         with:
@@ -53,13 +53,13 @@ jobs:
       - run: |
           apt-get update && apt-get install -y --no-install-recommends maven
           git config --global --add safe.directory "$PWD"
-      - run: .ci/run --keep-going ${{ matrix.group }}
+      - run: .ci/run ${{ matrix.run }}
         env:
           JDK25: ${{ steps.jdk25.outputs.path }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs of ${{ matrix.group }}
+          name: logs of ${{ matrix.run || 'default' }}
           path: |
             target/ci/*/*.log
             kv-server/target/process-logs

@@ -35,12 +35,9 @@ reconnect() { ip link set "port$1" master switch; }
 # isolate INSTANCE on|off: isolated instances cannot reach each other, but this script can reach them.
 isolate() { ip link set "port$1" type bridge_slave isolated "$2"; }
 
-is_old() { [[ ${OLD_INSTANCES:-} == *$1* ]]; }
-
 # start INSTANCE: neighbours use different JDKs, and each restart switches to the next one.
 start() {
   local i=$1 jar=$jar
-  ! is_old "$i" || jar=$OLD_JAR
   ((i != 1)) || jar=${N1_JAR:-$jar}
   local java=${javas[(i + starts[i]++) % ${#javas[@]}]}
   nsenter --net --target "${namespaces[i]}" "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$jar" \

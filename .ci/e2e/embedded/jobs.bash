@@ -25,7 +25,7 @@ repeated_runs() { runs | awk '$1 != "report" && seen[$1, $2]++ { print $1, $2 }'
 check_runs() {
   local found
   found=$(repeated_runs)
-  [[ -z $found ]] || violation "a scheduled time ran twice: ${found//$'\n'/, }"
+  [[ -z $found ]] || fail "a scheduled time ran twice: ${found//$'\n'/, }"
   found=$(runs | awk '$3 < $2')
   [[ -z $found ]] || fail "a run started before its scheduled time: $found"
 }
@@ -84,7 +84,7 @@ hand_over() {
   touch "$work/linger"
   from=$(date +%s)
   signal "$victim" TERM
-  is_old "$victim" || await_ticks 3
+  await_ticks 3
   rm "$work/hold"
   await_exit
   rm "$work/linger"
@@ -94,7 +94,7 @@ hand_over() {
 
   if was_deposed; then
     echo "n$victim lost its lease before the handover, so the reports are not checked"
-  elif ! is_old "$victim" && ! is_old "$leader"; then
+  else
     check_reports "$from" "$(sed -n 's/.* Probe missed //p' "$work/n$victim.log" | tail -n 1)"
     ((++orderly_handovers))
   fi

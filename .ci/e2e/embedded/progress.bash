@@ -31,14 +31,10 @@ has_run_or_is_explained() {
 # check_progress CONDITION [EXTRA_JOB]: each job must meet the condition in time. Most faults allow no excuse.
 check_progress() {
   local job end=$((SECONDS + PROGRESS_SECONDS))
-  [[ -z ${OLD_INSTANCES:-} ]] || return 0 # That starter cannot run the probes.
   mark_logs
   for job in "${JOBS[@]}" "${@:2}"; do
     until "$1" "$job"; do
-      if ((SECONDS >= end)); then
-        violation "the job $job did not meet the condition $1 within $PROGRESS_SECONDS s"
-        return
-      fi
+      ((SECONDS < end)) || fail "the job $job did not meet the condition $1 within $PROGRESS_SECONDS s"
       sleep 0.5
     done
   done

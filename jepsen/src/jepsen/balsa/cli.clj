@@ -66,9 +66,10 @@
              ""
              "  test         run one workload with the selected faults"
              "  test-all     run every native workload with the faults most likely to break it"
+             "  test-main    run the main half of those"
              "  test-recipes run the Java client workloads with kills, pauses and partitions, directly and via a proxy"
              "  test-jetcd   run the jetcd workloads with pauses, partitions, restarts and kills"
-             "  controls     run servers with planted bugs; each bug must be detected within two minutes"
+             "  controls     run servers with planted bugs; each bug must be detected within five minutes"
              "  analyze DIR  check the history of an earlier run again"
              "  serve        start a web server for browsing the results"
              ""
@@ -122,6 +123,7 @@
       (do (println (str "--etcd needs test-jetcd, or one of these workloads: " (str/join ", " etcd/through-jetcd))) 2)
       (= ["test"] arguments) (exit-code (test! options))
       (= ["test-all"] arguments) (exit-code (test-all! options tests/matrix))
+      (= ["test-main"] arguments) (exit-code (test-all! options tests/main-matrix))
       (= ["test-recipes"] arguments) (exit-code (test-all! options tests/recipe-matrix))
       (= ["test-jetcd"] arguments) (exit-code (test-all! options tests/jetcd-matrix))
       (= ["controls"] arguments) (if (controls/run-all! options) 0 1)

@@ -55,37 +55,41 @@
     "txn" txn/workload
     "watch" watch/workload}))
 
-(def matrix
-  "What test-all runs: each workload with the faults that it has most to fear from, and other options."
+(def main-matrix
+  "What test-main runs: the main workloads with the faults most likely to break them, and other options."
   [["register" [:partition]]
-   ["register" [:kill :pause]]
+   ["register" [:restart]]
    ["set" [:kill-all]]
    ["set" [:lag]]
    ["append" [:partition :slow]]
    ["idempotency" [:partition]]
-   ["batch" [:pause]]
-   ["stale" [:partition]]
    ["lease-read" [:pause :transfer]]
-   ["register" [:restart]]
-   ["register" [:clock]]
-   ["set" [:power]]
    ["member" []]
    ["txn" [:kill :partition]]
-   ["bank" [:pause :transfer]]
-   ["long-fork" [:partition]]
-   ["queue" [:kill]]
    ["watch" [:kill :partition]]
    ["history" [:kill-all :partition]]
    ["lock" [:pause :partition]]
-   ["election" [:kill :transfer]]
    ["lease" [:pause :kill]]
-   ["semaphore" [:pause :partition]]
    ["client-lock" [:pause :partition] {:via "proxy"}]
-   ["client-election" [:kill :partition]]
-   ["cache" [:kill :partition] {:via "proxy"}]
-   ["jetcd-lock" [:pause]]
-   ["jetcd-election" [:partition]]
-   ["jetcd-watch" [:quorum]]])
+   ["jetcd-lock" [:pause]]])
+
+(def matrix
+  "What test-all runs."
+  (into main-matrix
+        [["register" [:kill :pause]]
+         ["register" [:clock]]
+         ["set" [:power]]
+         ["batch" [:pause]]
+         ["stale" [:partition]]
+         ["bank" [:pause :transfer]]
+         ["long-fork" [:partition]]
+         ["queue" [:kill]]
+         ["election" [:kill :transfer]]
+         ["semaphore" [:pause :partition]]
+         ["client-election" [:kill :partition]]
+         ["cache" [:kill :partition] {:via "proxy"}]
+         ["jetcd-election" [:partition]]
+         ["jetcd-watch" [:quorum]]]))
 
 (def jetcd-matrix
   "What test-jetcd runs."

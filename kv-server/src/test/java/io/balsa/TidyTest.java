@@ -31,11 +31,9 @@ import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads the sources and classes of Balsa itself: the arrows between the packages, what is banned where, and sizes. */
-@Tag("slow")
 class TidyTest {
 
     private static final int METHOD_LINES_MAX = 60;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run full-disks} runs it. */
+/** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run nightly endurance} runs it. */
 @Tag("on-demand")
 final class FullClusterTest {
     private static final int SIZE = 3;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run full-disks} runs them. */
+/** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run nightly endurance} runs them. */
 @Tag("on-demand")
 final class FullServerTest {
     @Test

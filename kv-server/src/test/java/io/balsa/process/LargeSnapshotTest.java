@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * writes and nobody else takes over. Prints what was measured. Needs about six times as much on the disk.
  */
 @EnabledIfSystemProperty(named = "balsa.large", matches = "[0-9]+")
-@Tag("slow")
+@Tag("on-demand")
 final class LargeSnapshotTest {
     private static final int VALUE_BYTES = 16 << 10;
     private static final int LOADERS = 8;

@@ -28,7 +28,7 @@ import redis.clients.jedis.Jedis;
 
 /** With the real servers, where they are installed. */
 @Timeout(300)
-@Tag("slow")
+@Tag("on-demand")
 final class FailOverDriversTest {
     private static final Duration SERVING_MAX = Duration.ofSeconds(60);
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a real etcd and a real Consul, which listen only on loopback. */
-@Tag("slow")
+@Tag("on-demand")
 @Timeout(300)
 final class OtherSystemsImportTest {
     /** Arguments depend on the locale, so the keys here are ASCII. The recorded samples cover the others. */

@@ -1,4 +1,4 @@
-/** Compares the etcd port with a real etcd. The CI steps {@code etcd} and {@code etcd-long} run it. */
+/** Compares the etcd port with a real etcd. The CI step {@code etcd-comparison} runs it. */
 @NullMarked
 package io.balsa.etcd.reference;
 
