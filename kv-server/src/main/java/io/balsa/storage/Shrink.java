@@ -66,6 +66,7 @@ public final class Shrink {
     }
 
     private Result shrink() throws IOException {
+        directory.requireLog();
         Scrub.run(directory);
         long bytesBefore = fileBytes();
         long liveBytes;

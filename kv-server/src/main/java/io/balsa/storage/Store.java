@@ -114,6 +114,11 @@ public final class Store implements AutoCloseable {
         LmdbLog log = null;
         LmdbState state = null;
         try {
+            // Recovery can do without the log, but not without both parts.
+            if (!config.equals(OFFLINE_CONFIG)
+                    || directory.state().resolve(StoredState.FILE).toFile().length() == 0) {
+                directory.requireLog();
+            }
             if (config.scrub()) {
                 observer.scrubbed(Scrub.run(directory));
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.testkit.LocalNode;
@@ -249,8 +250,8 @@ final class StartupCheckTest {
 
     @Test
     void newlyJoinedServerRestartedWithoutJoinFlagDoesNotBootstrapACluster() throws Exception {
-        try (DataDirectory data = DataDirectory.open(node.data, "home", N1)) {
-            data.recordVoters(Membership.of(N1, new NodeId(2)));
+        try (Store store = Store.openNew(node.data, "home", N1)) {
+            store.directory().recordVoters(Membership.of(N1, new NodeId(2)));
         }
         node.start();
         assertThat(DataDirectory.inspect(node.data, "home", N1).founders()).isEmpty();

@@ -49,6 +49,42 @@ final class StoreTest {
     }
 
     @Test
+    void memberThatLostItsLogAndStateOpensOnlyUnderANewDirectoryId() throws Exception {
+        for (int round = 0; round < 2; round++) { // The second round loses the store that replaced the first.
+            String id;
+            try (Store store = open()) {
+                store.directory().recordVoters(Membership.of(THREE));
+                id = store.directory().id();
+            }
+            Files.delete(directory.resolve("log/data.mdb"));
+            Files.delete(directory.resolve("state/data.mdb"));
+
+            assertThatThrownBy(() -> Store.openExisting(directory)).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(() -> Shrink.run(directory)).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(this::open)
+                    .isInstanceOf(CorruptStoreException.class)
+                    .hasMessageContaining("log/data.mdb is missing or empty");
+            Files.createFile(directory.resolve("log/data.mdb"));
+            assertThatThrownBy(this::open).isInstanceOf(CorruptStoreException.class);
+
+            Store.quarantine(directory, "kon-tiki", SELF, "a test.", Instant.EPOCH);
+            try (Store store = open()) {
+                assertThat(store.directory().id()).isNotEqualTo(id);
+            }
+        }
+    }
+
+    @Test
+    void directoryWhoseFirstStartWasInterruptedOpens() throws Exception {
+        DataDirectory.open(directory, "kon-tiki", SELF).close();
+        Files.createFile(directory.resolve("log/data.mdb"));
+        try (Store store = open()) {
+            assertThat(store.log().last()).isEqualTo(EntryId.NONE);
+            assertThat(store.directory().isReplacement()).isFalse();
+        }
+    }
+
+    @Test
     void logThatEndsBeforeTheStateIsCorrupt() {
         try (Store store = open()) {
             new KvStateMachine(store.state()).applyNoOp(1);

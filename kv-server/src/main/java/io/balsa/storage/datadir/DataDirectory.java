@@ -1,5 +1,6 @@
 package io.balsa.storage.datadir;
 
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -335,7 +336,19 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns whether this directory has ever been part of a cluster. */
+    /**
+     * Throws {@link CorruptStoreException} if a member's log is gone. Members are recorded only after the log has been
+     * created, so an interrupted first start passes.
+     */
+    public void requireLog() {
+        Path file = log().resolve("data.mdb");
+        if (knowsMembers() && file.toFile().length() == 0) {
+            throw new CorruptStoreException(
+                    file + " is missing or empty, although this server has been a member of a cluster.");
+        }
+    }
+
+    /** Returns whether this directory has been part of a cluster under its current ID. */
     public boolean knowsMembers() {
         return !identity.known().voters().isEmpty();
     }
@@ -369,7 +382,8 @@ public final class DataDirectory implements AutoCloseable {
     public synchronized void quarantine(String reason, Instant now) {
         List<NodeId> voters = identity.known().voters();
         long others = voters.stream().filter(voter -> !voter.equals(node())).count();
-        if (others < voters.size() / 2 + 1) {
+        boolean isResyncing = isReplacement() && !knowsMembers();
+        if (!isResyncing && others < voters.size() / 2 + 1) {
             throw new StorageException(
                     reason + " The store was not quarantined because it may be the only copy: the voters " + voters
                             + " have no majority without " + node() + ". Make a copy of " + path

@@ -101,8 +101,10 @@ record Identity(
         return new Identity(clusterId, node, created, leaseGrantMillis, null, known, directoryId, quarantineName);
     }
 
+    /** Forgets the current members, because a directory that knows them must have a store. */
     Identity withQuarantineFinished() {
-        return new Identity(clusterId, node, directoryId, leaseGrantMillis, members, known, replaces, null);
+        KnownMembers none = new KnownMembers(List.of(), List.of(), known.former());
+        return new Identity(clusterId, node, directoryId, leaseGrantMillis, members, none, replaces, null);
     }
 
     private static String text(Membership members) {

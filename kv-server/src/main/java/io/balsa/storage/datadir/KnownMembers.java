@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The members that a data directory knows of. They are kept in its identity file, so they can be read without opening the store.
  *
- * @param voters empty if the directory has never been part of a cluster
+ * @param voters empty if the directory has not been part of a cluster under its current ID
  * @param learners the current members without a vote
  * @param former removed members, most recent first
  */
