@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the exception for a failed call.
  *
- * @param maybeApplied whether a finished attempt may have applied the write
+ * @param maybeApplied whether an attempt may have applied the write
  */
 record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybeApplied) {
     private static final String NOT_APPLIED = "not applied";

@@ -73,7 +73,14 @@ final class Invocation<T> {
     private int redirectsInARow;
     private boolean isSearchingLeader;
     private boolean hasTriedNewToken;
-    private boolean maybeApplied;
+    /** Whether the call's failure is being reported, so that no attempt may start. */
+    private boolean isEnding;
+    /**
+     * The number of attempts that may have been applied. An attempt counts from before it is sent until there is proof
+     * that it was not applied, so the call can fail at any moment.
+     */
+    private int possiblyApplied;
+
     private @Nullable Endpoint currentEndpoint;
     private long sentAtNanos;
     /** When the current attempt read the token, in real time as {@link TokenSource} measures it. */
@@ -140,7 +147,7 @@ final class Invocation<T> {
         if (cause == null) {
             deadlinePassed();
         } else {
-            abandonAttempt(currentExchange(), "no response yet");
+            abandonAttempt(stopAttempts(), "no response yet");
             fail("no_answer", "the client failed internally: " + cause, cause);
         }
         release();
@@ -159,7 +166,7 @@ final class Invocation<T> {
 
     /** Fails the call with an error code such as {@code closed}, unless it has already completed. */
     void end(String code, String why) {
-        abandonAttempt(currentExchange(), "no response yet");
+        abandonAttempt(stopAttempts(), "no response yet");
         synchronized (this) {
             if (isSearchingLeader) {
                 leaderSearch.report(attempts);
@@ -291,7 +298,7 @@ final class Invocation<T> {
     private void attempt(Endpoint endpoint) {
         HttpTransport.Exchange started;
         synchronized (this) {
-            if (result.isDone()) {
+            if (isEnding || result.isDone()) {
                 return;
             }
             // Taken before open() reads the token, so that a token reloaded after that counts as newer than this
@@ -301,23 +308,15 @@ final class Invocation<T> {
             started = sender.open(endpoint, operation);
             currentEndpoint = endpoint;
             exchange = started;
+            possiblyApplied++;
             if (retryable) {
                 long left = endNanos - sentAtNanos;
                 long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
                 cancelAttemptTimeout = schedule(() -> onAttemptTimeout(started, nanos), nanos);
             }
         }
-        var unused = started.reply().whenComplete((reply, error) -> {
-            try {
-                onResponse(started, endpoint, reply, error);
-            } catch (RuntimeException | Error failure) {
-                synchronized (this) {
-                    // The response that could not be handled may have been a success.
-                    maybeApplied |= !operation.reads();
-                }
-                internalError = failure;
-            }
-        });
+        var unused = started.reply()
+                .whenComplete((reply, error) -> guarded(() -> onResponse(started, endpoint, reply, error)));
         // Start outside the lock: this may also send other calls' operations and run their callbacks.
         started.start();
     }
@@ -342,13 +341,18 @@ final class Invocation<T> {
         }
     }
 
-    private synchronized HttpTransport.@Nullable Exchange currentExchange() {
+    /** Prevents further attempts, and returns the one in flight, if any. */
+    private synchronized HttpTransport.@Nullable Exchange stopAttempts() {
+        isEnding = true;
         return exchange;
     }
 
-    /** Returns whether a finished attempt may have applied the write. */
     private synchronized boolean maybeApplied() {
-        return maybeApplied;
+        return possiblyApplied > 0 && !operation.reads();
+    }
+
+    private synchronized void attemptWasNotApplied() {
+        possiblyApplied--;
     }
 
     /**
@@ -359,7 +363,6 @@ final class Invocation<T> {
      */
     private boolean abandonAttempt(HttpTransport.@Nullable Exchange late, String why) {
         Endpoint endpoint;
-        boolean before;
         boolean mayStayOpen = late != null && operation.isRenewal() && late.maybeSent();
         synchronized (this) {
             endpoint = currentEndpoint;
@@ -367,8 +370,7 @@ final class Invocation<T> {
                 return false;
             }
             exchange = null;
-            before = maybeApplied;
-            markEndpointFailed(endpoint, true);
+            markEndpointFailed(endpoint);
             attempts.addAbandoned(endpoint, why);
             if (mayStayOpen && overdue == null && !result.isDone()) {
                 overdue = late;
@@ -378,20 +380,19 @@ final class Invocation<T> {
         late.abort();
         if (!late.maybeSent()) {
             synchronized (this) {
-                maybeApplied = before;
+                attemptWasNotApplied();
                 attempts.amend(endpoint, why, "no connection yet");
             }
         }
         return true;
     }
 
-    private synchronized void recordFailure(Endpoint endpoint, String error, boolean unknown) {
+    private synchronized void recordFailure(Endpoint endpoint, String error) {
         attempts.add(endpoint, error);
-        markEndpointFailed(endpoint, unknown);
+        markEndpointFailed(endpoint);
     }
 
-    private synchronized void markEndpointFailed(Endpoint endpoint, boolean unknown) {
-        maybeApplied |= unknown && !operation.reads();
+    private synchronized void markEndpointFailed(Endpoint endpoint) {
         triedThisRound.add(endpoint);
         endpoints.failed(endpoint);
         endpoints.unresponsive(endpoint);
@@ -451,15 +452,19 @@ final class Invocation<T> {
             }
             succeed(endpoint, done.reply());
         } else if (outcome instanceof Outcome.Redirect elsewhere) {
+            attemptWasNotApplied();
             redirected(endpoint, elsewhere.leader());
         } else if (outcome instanceof Outcome.WrongServer wrongServer) {
+            attemptWasNotApplied();
             excludeEndpoint(endpoint, wrongServer.code(), OneLine.of(wrongServer.text()), null);
         } else if (outcome instanceof Outcome.Refused refused) {
+            attemptWasNotApplied();
             refused(endpoint, reply, refused);
         } else if (outcome instanceof Outcome.Unknown unknown && unknown.code().equals("idempotency_key_forgotten")) {
+            attemptWasNotApplied();
             onIdempotencyKeyForgotten(endpoint, unknown);
         } else if (outcome instanceof Outcome.Unknown unknown) {
-            recordFailure(endpoint, unknown.text(), true);
+            recordFailure(endpoint, unknown.text());
             if (retryable) {
                 pause(Duration.ZERO);
             } else {
@@ -490,11 +495,14 @@ final class Invocation<T> {
     }
 
     private void onTransportFailure(Endpoint endpoint, TransportException failure) {
+        if (failure.isPermanent() || !failure.maybeSent()) {
+            attemptWasNotApplied();
+        }
         if (failure.isPermanent()) {
             excludeEndpoint(endpoint, "tls_failed", OneLine.of(String.valueOf(failure.getMessage())), failure);
             return;
         }
-        recordFailure(endpoint, OneLine.of(String.valueOf(failure.getMessage())), failure.maybeSent());
+        recordFailure(endpoint, OneLine.of(String.valueOf(failure.getMessage())));
         if (retryable || !failure.maybeSent()) {
             attemptNext();
         } else {
@@ -608,7 +616,7 @@ final class Invocation<T> {
         if (operation.reads()) {
             excludeEndpoint(endpoint, "bad_answer", why, malformed);
         } else {
-            recordFailure(endpoint, why, true);
+            recordFailure(endpoint, why);
             fail("bad_answer", why, malformed);
         }
     }
@@ -618,6 +626,6 @@ final class Invocation<T> {
     }
 
     private synchronized CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), maybeApplied);
+        return new CallFailure(operation, attempts.list(), maybeApplied());
     }
 }
