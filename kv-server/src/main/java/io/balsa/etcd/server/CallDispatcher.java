@@ -36,6 +36,8 @@ final class CallDispatcher {
     private static final List<String> APPLICATION_PROTOCOLS = List.of("h2", "http/1.1");
     private static final RpcError TLS_REQUIRED =
             StatusCode.FAILED_PRECONDITION.error("this port requires TLS; connect with https://");
+    private static final RpcError ONE_HOST =
+            StatusCode.INVALID_ARGUMENT.error("a request must have exactly one Host header");
     private static final RpcError CROSS_SITE =
             StatusCode.PERMISSION_DENIED.error("requests from web pages must have Content-Type: application/json");
 
@@ -114,6 +116,8 @@ final class CallDispatcher {
         }
         if (connection.isRejected()) {
             refusal = TLS_REQUIRED;
+        } else if (!hasValidHostCount(request)) {
+            refusal = ONE_HOST;
         } else if (stopping) {
             refusal = Errors.STOPPED;
         } else if (refusal == null && !isGrpc && isCrossSite(request, type)) {
@@ -123,6 +127,12 @@ final class CallDispatcher {
                 ? new GrpcWire(request)
                 : new JsonWire(request.response(), route.handler().method().kind());
         new ServerCall<>(connection, request, wire, isGrpc, route).start(refusal);
+    }
+
+    /** RFC 9112, section 3.2. */
+    private static boolean hasValidHostCount(HttpServerRequest request) {
+        int hosts = request.headers().getAll(HttpHeaders.HOST).size();
+        return hosts == 1 || (hosts == 0 && request.version() != HttpVersion.HTTP_1_1);
     }
 
     private static boolean isCrossSite(HttpServerRequest request, @Nullable String type) {

@@ -122,6 +122,17 @@ final class EtcdServerTest {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1.1, 0, 400", "1.1, 1, 200", "1.1, 2, 400", "1.0, 0, 200", "1.0, 2, 400"})
+    void missingOrRepeatedHostHeaderIsRejected(String version, int hosts, String status) throws IOException {
+        String request = "POST /v3/kv/range HTTP/" + version + "\r\n" + "Host: a\r\n".repeat(hosts)
+                + "Content-Length: 2\r\n\r\n{}";
+        try (Socket socket = socket(echo.port)) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readNBytes(12)).asString().endsWith(status);
+        }
+    }
+
     private static byte[] busyRequest() {
         String key = Base64.getEncoder().encodeToString(EchoServer.BUSY.toByteArray());
         return post("/v3/watch", "{\"create_request\":{\"key\":\"" + key + "\"}}");
