@@ -15,10 +15,13 @@ import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +72,7 @@ final class EtcdAccounts {
             return;
         }
         List<Role.Grant> grants = new ArrayList<>();
-        for (EtcdApi.Permission permission : etcd.permissionsOf(name)) {
+        for (EtcdApi.Permission permission : merged(etcd.permissionsOf(name))) {
             Role.Grant grant = grant(permission);
             String subject = "permission of role '" + name + "' " + describe(permission);
             if (grant == null) {
@@ -84,6 +87,19 @@ final class EtcdAccounts {
             }
         }
         roles.put(name, new Role(name, grants, ClusterRight.NONE));
+    }
+
+    /** etcd can list a range several times, and then grants the permissions of all copies. */
+    private static Collection<EtcdApi.Permission> merged(List<EtcdApi.Permission> permissions) {
+        Map<List<ByteBuffer>, EtcdApi.Permission> byRange = new LinkedHashMap<>();
+        for (EtcdApi.Permission permission : permissions) {
+            byRange.merge(
+                    List.of(ByteBuffer.wrap(permission.key()), ByteBuffer.wrap(permission.end())),
+                    permission,
+                    (one, other) -> new EtcdApi.Permission(
+                            one.key(), one.end(), one.reads() || other.reads(), one.writes() || other.writes()));
+        }
+        return byRange.values();
     }
 
     private void readUser(String name) throws IOException {
