@@ -24,10 +24,15 @@ public record JsonObject(Map<String, Object> values) {
     /** Parses a JSON object. Returns {@link #EMPTY} for any other input. */
     public static JsonObject parse(byte[] bytes) {
         try (JsonParser json = FACTORY.createParser(bytes)) {
-            return json.nextToken() == JsonToken.START_OBJECT ? readObject(json) : EMPTY;
+            return parse(json);
         } catch (IOException malformed) {
             return EMPTY;
         }
+    }
+
+    /** Reads the next value. Returns {@link #EMPTY} unless it is an object. */
+    public static JsonObject parse(JsonParser json) throws IOException {
+        return json.nextToken() == JsonToken.START_OBJECT ? readObject(json) : EMPTY;
     }
 
     public boolean has(String name) {

@@ -21,10 +21,29 @@ public final class EtcdApi {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Permission(byte[] key, byte[] end, boolean reads, boolean writes) {}
 
-    private final Gateway gateway;
+    private static final int BALSA_PAGE_KEYS = 500;
 
-    public EtcdApi(Gateway gateway) {
+    private final Gateway gateway;
+    private final int pageKeys;
+
+    private EtcdApi(Gateway gateway, int pageKeys) {
         this.gateway = gateway;
+        this.pageKeys = pageKeys;
+    }
+
+    /** Uses small pages: etcd builds each in memory, and does not reveal the size of a value without sending it. */
+    public static EtcdApi ofEtcd(Gateway gateway) {
+        return new EtcdApi(gateway, KeyPage.SAFE_KEYS);
+    }
+
+    public static EtcdApi ofBalsa(Gateway gateway) {
+        return new EtcdApi(gateway, BALSA_PAGE_KEYS);
+    }
+
+    /** Returns whether the v2 API is on, and lists a key or requires credentials. */
+    public boolean mayHaveV2Keys() throws IOException {
+        String root = gateway.peek("/v2/keys/");
+        return root.contains("\"nodes\":") || root.contains("\"errorCode\":110");
     }
 
     /** Makes a linearizable read, which needs a permission only on the prefix. */
@@ -38,11 +57,11 @@ public final class EtcdApi {
     }
 
     public KeyPages keys(byte[] prefix) throws IOException {
-        return new KeyPages(gateway, prefix, false);
+        return new KeyPages(gateway, prefix, pageKeys, false);
     }
 
     public KeyPages keysWithoutValues(byte[] prefix) throws IOException {
-        return new KeyPages(gateway, prefix, true);
+        return new KeyPages(gateway, prefix, pageKeys, true);
     }
 
     /** Writes the keys in one revision. */

@@ -2,9 +2,10 @@ package io.balsa.cli.etcd;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.cli.etcd.GatewayException.Reason;
 import io.balsa.cli.support.Json;
-import io.balsa.cli.support.Table;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.health.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +28,22 @@ import org.jspecify.annotations.Nullable;
  * must be safe to repeat. It uses no proxy and follows no redirect. Not thread-safe.
  */
 public final class Gateway {
-    /** Enough for one value of 10 MiB, the most that etcd recommends for {@code --max-request-bytes}. */
-    private static final int RESPONSE_BYTES_MAX = 14 << 20;
+    /** Parses a successful response. Returns null if it is not from etcd. */
+    interface Parser<T> {
+        @Nullable
+        T parse(JsonParser json) throws IOException;
+    }
 
+    private interface Attempt<T> {
+        T run(HttpURLConnection connection) throws IOException;
+    }
+
+    /** Every change of users or roles invalidates all JWTs, so a new one can already be outdated. */
+    private static final int LOGINS_PER_CALL_MAX = 100;
+
+    private static final int PEEK_BYTES = 16 << 10;
     private static final int RESPONSE_WAIT_MILLIS_MIN = 30_000;
     private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final int ERROR_CHARS_MAX = 300;
-    private static final int GRPC_DEADLINE_EXCEEDED = 4;
-    private static final int GRPC_UNAVAILABLE = 14;
     private static final JsonFactory JSON = new JsonFactory();
 
     private final URI url;
@@ -62,15 +70,19 @@ public final class Gateway {
         this.timeout = timeout;
     }
 
-    /** Logs in now, and again whenever the token expires. Does nothing if the server has authentication off. */
+    /** Logs in now, unless the server has authentication off, and again whenever it rejects the token. */
     public void logIn(String user, String password) throws IOException {
-        Json.Members credentials = json -> {
+        login = json -> {
             json.writeStringField("name", user);
             json.writeStringField("password", password);
         };
+        authenticate(login);
+    }
+
+    private void authenticate(Json.Members credentials) throws IOException {
+        token = null;
         try {
-            authenticate(credentials);
-            login = credentials;
+            token = post("auth/authenticate", credentials, Gateway::withHeader).text("token");
         } catch (GatewayException failure) {
             if (!failure.is(Reason.AUTH_DISABLED)) {
                 throw failure;
@@ -78,23 +90,64 @@ public final class Gateway {
         }
     }
 
-    private void authenticate(Json.Members credentials) throws IOException {
-        token = null;
-        token = sendWithRetries("auth/authenticate", encode(credentials)).text("token");
-    }
-
     /** Calls a method such as {@code kv/range}, or throws {@link GatewayException}. */
     JsonObject call(String method, Json.Members request) throws IOException {
-        byte[] body = encode(request);
-        try {
-            return sendWithRetries(method, body);
-        } catch (GatewayException failure) {
-            if (login == null || !failure.is(Reason.TOKEN_EXPIRED)) {
-                throw failure;
+        return call(method, request, Gateway::withHeader);
+    }
+
+    <T> T call(String method, Json.Members request, Parser<T> parser) throws IOException {
+        for (int logins = 0; ; logins++) {
+            try {
+                return post(method, request, parser);
+            } catch (GatewayException failure) {
+                if (login == null || !failure.needsLogin() || logins == LOGINS_PER_CALL_MAX) {
+                    throw failure;
+                }
+                authenticate(login);
             }
-            authenticate(login);
-            return sendWithRetries(method, body);
         }
+    }
+
+    /** Sends a GET without a token, and returns the start of the response, whatever its status. */
+    String peek(String path) throws GatewayException {
+        return sendWithRetries(path, connection -> new String(startOfBody(connection), StandardCharsets.UTF_8));
+    }
+
+    private static byte[] startOfBody(HttpURLConnection connection) throws IOException {
+        try (InputStream in =
+                connection.getResponseCode() < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            return in == null ? new byte[0] : in.readNBytes(PEEK_BYTES);
+        }
+    }
+
+    private static @Nullable JsonObject withHeader(JsonParser json) throws IOException {
+        JsonObject response = JsonObject.parse(json);
+        return response.has("header") ? response : null;
+    }
+
+    private <T> T post(String method, Json.Members request, Parser<T> parser) throws IOException {
+        byte[] body = encode(request);
+        return sendWithRetries("/v3/" + method, connection -> {
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/json");
+            if (token != null) {
+                connection.setRequestProperty("Authorization", token);
+            }
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(body);
+            }
+            if (connection.getResponseCode() != 200) {
+                throw GatewayException.rejected(
+                        connection.getURL().toString(), connection.getResponseCode(), startOfBody(connection));
+            }
+            try (JsonParser json = JSON.createParser(connection.getInputStream())) {
+                T response = parser.parse(json);
+                if (response == null) {
+                    throw new JsonParseException(json, "no header");
+                }
+                return response;
+            }
+        });
     }
 
     private static byte[] encode(Json.Members members) throws IOException {
@@ -107,12 +160,14 @@ public final class Gateway {
         return bytes.toByteArray();
     }
 
-    private JsonObject sendWithRetries(String method, byte[] body) throws GatewayException {
+    private <T> T sendWithRetries(String path, Attempt<T> request) throws GatewayException {
+        URI target = url.resolve(path);
         long firstFailureNanos = 0;
         for (int attempt = 1; ; attempt++) {
             try {
-                return send(method, body);
-            } catch (GatewayException failure) {
+                return request.run(open(target));
+            } catch (IOException cause) {
+                GatewayException failure = GatewayException.of(target, cause);
                 firstFailureNanos = attempt == 1 ? System.nanoTime() : firstFailureNanos;
                 if (!failure.isRetryable() || System.nanoTime() - firstFailureNanos >= timeout.toNanos()) {
                     throw failure;
@@ -120,30 +175,6 @@ public final class Gateway {
                 LockSupport.parkNanos(RETRY_PAUSE_NANOS);
             }
         }
-    }
-
-    private JsonObject send(String method, byte[] body) throws GatewayException {
-        URI target = url.resolve("/v3/" + method);
-        int status;
-        byte[] response;
-        try {
-            HttpURLConnection connection = open(target);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
-            status = connection.getResponseCode();
-            try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-                response = in == null ? new byte[0] : in.readNBytes(RESPONSE_BYTES_MAX);
-            }
-        } catch (SSLHandshakeException rejected) {
-            throw new GatewayException(target + ": TLS handshake failed: " + rejected.getMessage(), false, rejected);
-        } catch (IOException failure) {
-            throw new GatewayException(
-                    target + ": no response (" + failure.getMessage() + "); check the URL and the TLS options",
-                    true,
-                    failure);
-        }
-        return decode(target, status, response);
     }
 
     private HttpURLConnection open(URI target) throws IOException {
@@ -154,39 +185,6 @@ public final class Gateway {
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout((int) timeout.toMillis());
         connection.setReadTimeout(Math.max(RESPONSE_WAIT_MILLIS_MIN, (int) timeout.toMillis()));
-        connection.setDoOutput(true);
-        connection.setRequestProperty("Content-Type", "application/json");
-        if (token != null) {
-            connection.setRequestProperty("Authorization", token);
-        }
         return connection;
-    }
-
-    private static JsonObject decode(URI target, int status, byte[] bytes) throws GatewayException {
-        if (bytes.length == RESPONSE_BYTES_MAX) {
-            throw new GatewayException(target + ": " + Reason.RESPONSE_TOO_LARGE.text, false, null);
-        }
-        JsonObject response = JsonObject.parse(bytes);
-        if (status == 200 && response.has("header")) {
-            return response;
-        }
-        if (response.has("message")) {
-            long code = response.number("code", 0);
-            throw new GatewayException(
-                    target + ": " + response.text("message"),
-                    code == GRPC_UNAVAILABLE || code == GRPC_DEADLINE_EXCEEDED,
-                    null);
-        }
-        String problem = switch (status) {
-            case 200 -> "the response is incomplete, or not from etcd";
-            case 404 ->
-                "this is not a JSON gateway; etcd needs --enable-grpc-gateway, and Balsa has one on its --etcd-port";
-            default -> Table.cell(new String(bytes, StandardCharsets.UTF_8).strip(), ERROR_CHARS_MAX);
-        };
-        if (problem.startsWith("CommonName")) {
-            problem =
-                    "with authentication on, etcd's gateway needs a password, and a client certificate without a common name";
-        }
-        throw new GatewayException(target + ": HTTP " + status + ": " + problem, status >= 500, null);
     }
 }

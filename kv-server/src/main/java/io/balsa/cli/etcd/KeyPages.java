@@ -1,6 +1,7 @@
 package io.balsa.cli.etcd;
 
-import io.balsa.health.JsonObject;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -14,14 +15,20 @@ import org.jspecify.annotations.Nullable;
  * that number adapts to the size of the values.
  */
 public final class KeyPages implements EtcdKey.Cursor {
-    private static final int KEYS_MAX = 500;
     private static final long PAGE_BYTES = 2 << 20;
 
-    /** The factor by which the number of keys may grow, and by which it shrinks after an oversized response. */
+    /** The number of keys in the first page, and the factor by which it may grow. */
     private static final int STEP = 8;
 
+    /** etcd counts all keys of a range for each page, so a range with more pages than this is read in parts. */
+    private static final int RANGE_PAGES_MAX = 64;
+
+    /** The ends of the nested ranges that are being read, innermost first. Each has a prefix that is one byte longer. */
+    private final Deque<byte[]> ends = new ArrayDeque<>();
+
     private final Gateway gateway;
-    private final byte[] end;
+    private final int prefixBytes;
+    private final int keysMax;
     private final boolean keysOnly;
     private final Deque<EtcdKey> page = new ArrayDeque<>();
 
@@ -30,15 +37,23 @@ public final class KeyPages implements EtcdKey.Cursor {
     private long revision;
     private long count;
     private long received;
-    private boolean more;
 
-    KeyPages(Gateway gateway, byte[] prefix, boolean keysOnly) throws IOException {
+    /** After a dropped page, twice its size is read in pages of two keys, which bounds the share of wasted work. */
+    private long cautiousBytes;
+
+    KeyPages(Gateway gateway, byte[] prefix, int keysMax, boolean keysOnly) throws IOException {
         this.gateway = gateway;
+        this.prefixBytes = prefix.length;
+        this.keysMax = keysMax;
         this.keysOnly = keysOnly;
         // A zero byte is the first key. As the end of a range, it means that there is no end.
         this.start = prefix.length == 0 ? new byte[1] : prefix;
-        this.end = Objects.requireNonNullElse(KeyRange.ofPrefix(prefix).end(), new byte[1]);
+        ends.push(endOf(prefix));
         readPage();
+    }
+
+    private static byte[] endOf(byte[] prefix) {
+        return Objects.requireNonNullElse(KeyRange.ofPrefix(prefix).end(), new byte[1]);
     }
 
     public long revision() {
@@ -52,7 +67,7 @@ public final class KeyPages implements EtcdKey.Cursor {
 
     @Override
     public @Nullable EtcdKey next() throws IOException {
-        if (page.isEmpty() && more) {
+        while (page.isEmpty() && !ends.isEmpty()) {
             readPage();
         }
         if (page.isEmpty() && received != count) {
@@ -62,47 +77,54 @@ public final class KeyPages implements EtcdKey.Cursor {
     }
 
     private void readPage() throws IOException {
-        JsonObject response = request();
+        KeyPage response = request();
+        cautiousBytes = Math.max(0, cautiousBytes - response.bytes);
         if (revision == 0) {
-            revision = response.object("header").number("revision", 0);
-            count = response.number("count", 0);
+            revision = response.revision;
+            count = response.count;
         }
-        more = response.isTrue("more");
-        for (JsonObject item : response.objects("kvs")) {
-            page.add(new EtcdKey(
-                    item.base64("key"),
-                    item.base64("value"),
-                    item.number("lease", 0),
-                    item.number("create_revision", 0),
-                    item.number("mod_revision", 0)));
-        }
+        page.addAll(response.keys);
         if (!page.isEmpty()) {
             received += page.size();
             byte[] last = page.getLast().key();
             start = Arrays.copyOf(last, last.length + 1);
-            long fitting = PAGE_BYTES
-                    * page.size()
-                    / page.stream().mapToLong(EtcdKey::bytes).sum();
-            limit = Math.max(1, Math.min(fitting, Math.min(STEP * limit, KEYS_MAX)));
+            limit = Math.max(1, Math.min(PAGE_BYTES * page.size() / response.bytes, Math.min(STEP * limit, keysMax)));
+        }
+        int longerPrefix = prefixBytes + ends.size();
+        if (!response.more || page.isEmpty()) {
+            ends.pop();
+        } else if (response.count > (long) RANGE_PAGES_MAX * keysMax
+                && longerPrefix < start.length
+                && longerPrefix < Key.BYTES_MAX) {
+            ends.push(endOf(Arrays.copyOf(start, longerPrefix)));
         }
     }
 
-    private JsonObject request() throws IOException {
+    private KeyPage request() throws IOException {
         while (true) {
+            limit = cautiousBytes > 0 ? Math.min(limit, 2) : limit;
             try {
-                return gateway.call("kv/range", json -> {
-                    json.writeBinaryField("key", start);
-                    json.writeBinaryField("range_end", end);
-                    json.writeNumberField("limit", limit);
-                    json.writeStringField("revision", Long.toString(revision));
-                    json.writeBooleanField("keys_only", keysOnly);
-                });
+                return gateway.call("kv/range", json -> writeRequest(json, keysOnly), KeyPage::read);
             } catch (GatewayException failure) {
-                if (limit == 1 || !failure.is(GatewayException.Reason.RESPONSE_TOO_LARGE)) {
+                if (failure.droppedBytes() == 0) {
                     throw failure;
                 }
-                limit = Math.max(1, limit / STEP);
+                if (limit == 1) {
+                    return gateway.call("kv/range", json -> writeRequest(json, true), KeyPage::read)
+                            .withOversizedValues();
+                }
+                cautiousBytes += 2 * failure.droppedBytes();
+                limit = 1;
             }
         }
+    }
+
+    private void writeRequest(JsonGenerator json, boolean withoutValues) throws IOException {
+        json.writeBinaryField("key", start);
+        json.writeBinaryField("range_end", ends.element());
+        json.writeNumberField("limit", limit);
+        json.writeStringField("revision", Long.toString(revision));
+        json.writeBooleanField("serializable", revision != 0); // A past revision needs no quorum.
+        json.writeBooleanField("keys_only", withoutValues);
     }
 }

@@ -66,7 +66,7 @@ final class EtcdOptions {
             String text = TextFile.decode(Files.readAllBytes(password), password.toString());
             gateway.logIn(user == null ? "root" : user, text.lines().findFirst().orElse(""));
         }
-        return new EtcdApi(gateway);
+        return EtcdApi.ofEtcd(gateway);
     }
 
     /** Returns Balsa's etcd port, which accepts the same credentials as its native port. */
@@ -78,7 +78,7 @@ final class EtcdOptions {
         require(
                 isTls(target) || client.endpoints().stream().noneMatch(EtcdOptions::isTls),
                 "--target must use https://, because --endpoints does");
-        return new EtcdApi(new Gateway(target, client.tlsFiles(), client.token(), client.timeout()));
+        return EtcdApi.ofBalsa(new Gateway(target, client.tlsFiles(), client.token(), client.timeout()));
     }
 
     private static boolean isTls(String url) {

@@ -81,7 +81,7 @@ final class EtcdSnapshot implements Closeable {
             return "the key has " + key.key().length + " bytes, and the limit is " + Key.BYTES_MAX;
         }
         return key.bytes() > EtcdApi.PUT_BYTES_MAX
-                ? "key and value have " + key.bytes() + " bytes, and the limit is " + EtcdApi.PUT_BYTES_MAX
+                ? "key and value exceed the limit of " + EtcdApi.PUT_BYTES_MAX + " bytes"
                 : null;
     }
 

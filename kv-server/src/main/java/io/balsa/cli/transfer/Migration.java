@@ -74,6 +74,12 @@ final class Migration {
                     ExitCodes.USAGE,
                     "some keys or leases exceed Balsa's limits; use --skip-oversized to import the others");
         }
+        if (report.count(Kind.V2) > 0 && prefix.length == 0) {
+            return stop(
+                    ExitCodes.USAGE,
+                    "v2 keys would be left behind; move their clients to v3 and restart etcd with --enable-v2=false,"
+                            + " or select v3 keys with --prefix");
+        }
         if (report.count(Kind.CONFLICT) > 0) {
             return stop(ExitCodes.CONDITION_FAILED, "conflicts with data in Balsa: " + report.count(Kind.CONFLICT));
         }
@@ -121,6 +127,15 @@ final class Migration {
                 accounts = EtcdAccounts.read(etcd, (subject, reason) -> report.add(Kind.UNSUPPORTED, subject, reason));
             }
             snapshot.read(etcd);
+            if (etcd.mayHaveV2Keys()) {
+                report.add(Kind.V2, "etcd's v2 store", "it has keys or denies access, and is not imported");
+            }
+            if (snapshot.size() == 0) {
+                report.add(
+                        Kind.NOTE,
+                        "source",
+                        "it has no keys; check the URL and --prefix, and whether its clients use the v2 API");
+            }
         } catch (GatewayException failure) {
             throw new IOException(failure.getMessage() + advice(failure), failure);
         }
@@ -199,7 +214,8 @@ final class Migration {
             report.add(Kind.NOTE, Progress.keys(plan.expiring), "only in Balsa, with a lease that etcd does not have");
         }
         long skipped = snapshot.size() - plan.created - plan.overwritten - plan.unchanged - plan.conflicts;
-        String text = (dryRun ? "dry run: " : "verified: ")
+        String verdict = snapshot.size() == 0 ? "empty source: " : "verified: ";
+        String text = (dryRun ? "dry run: " : verdict)
                 + Progress.number(plan.created) + (dryRun ? " to create, " : " created, ")
                 + Progress.number(plan.overwritten) + (dryRun ? " to overwrite, " : " overwritten, ")
                 + Progress.number(report.count(Kind.DELETE)) + (dryRun ? " to delete, " : " deleted, ")

@@ -21,6 +21,8 @@ final class MigrationReport {
         OVERSIZED(false),
         /** A user, role or permission that Balsa cannot represent. */
         UNSUPPORTED(false),
+        /** Keys in etcd's v2 store. */
+        V2(false),
         PASSWORD(false),
         NOTE(false),
         CONFLICT(true),

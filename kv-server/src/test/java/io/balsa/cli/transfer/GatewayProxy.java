@@ -25,7 +25,7 @@ final class GatewayProxy implements AutoCloseable {
             String json = hook.before(path.substring("/v3/".length()), body);
             EtcdClient.Reply reply = json == null
                     ? server.post(path, body)
-                    : new EtcdClient.Reply(json.contains("header") ? 200 : 500, json);
+                    : new EtcdClient.Reply(json.contains("\"header\"") ? 200 : 500, json);
             byte[] bytes = reply.body().getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(reply.status(), bytes.length);
             exchange.getResponseBody().write(bytes);

@@ -5,6 +5,7 @@ import static io.balsa.etcd.Messages.put;
 import static io.balsa.etcd.Messages.single;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.transfer.TransferServer.Result;
 import io.balsa.client.ClusterRight;
@@ -19,19 +20,24 @@ import io.balsa.etcd.proto.LeaseTimeToLiveRequest;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
+import io.balsa.health.JsonObject;
 import io.balsa.process.Ports;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports from the etcd port of a second Balsa server. The CI step {@code etcd-migration} uses a real etcd. */
 @Tag("slow")
@@ -192,19 +198,57 @@ final class MigrationTest {
     }
 
     @Test
-    void logsInAgainWhenItsTokenHasExpired(@TempDir Path directory) throws IOException {
+    void readsEveryKeyOfALargeRangeInSmallPagesAndParts() throws IOException {
+        // Keys that are prefixes of others, and the bytes at which the end of a range carries over.
+        List<ByteString> keys = new ArrayList<>(List.of(ByteString.EMPTY));
+        for (int i = 0; keys.size() < 5_000; i++) {
+            for (byte last : new byte[] {0, 'a', -1}) {
+                keys.add(keys.get(i).concat(ByteString.copyFrom(new byte[] {last})));
+            }
+        }
+        for (int first = 1; first < 5_000; first += 100) {
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            keys.subList(first, first + 100)
+                    .forEach(key ->
+                            puts.addSuccessBuilder().setRequestPut(put("", "v").setKey(key)));
+            source.etcd.call(Methods.TXN, puts.build());
+        }
+        for (int i = 0; i < 30; i++) { // More than one page of the target can hold.
+            source.write("large" + i, "v".repeat(1 << 20));
+        }
+        List<JsonObject> requests = new CopyOnWriteArrayList<>();
+        try (GatewayProxy proxy = new GatewayProxy(source.etcd, (method, body) -> {
+            requests.add(JsonObject.parse(body.getBytes(StandardCharsets.UTF_8)));
+            return null;
+        })) {
+            assertThat(run(proxy.url(), target.url).succeeded().out()).contains("verified: 5,030 created");
+        }
+        assertThat(requests).hasSizeLessThan(400).allMatch(request -> request.number("limit", 0) <= 16);
+        assertThat(requests.stream().map(request -> request.text("range_end")).distinct())
+                .hasSizeGreaterThan(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "invalid auth token",
+                "user name is empty",
+                "revision of auth store is old",
+                "revision in header is old"
+            })
+    void logsInAgainWhileItsTokenIsRejected(String error, @TempDir Path directory) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         AtomicInteger logins = new AtomicInteger();
         try (GatewayProxy proxy = new GatewayProxy(source.etcd, (method, body) -> {
             if (method.equals("auth/authenticate") && body.contains("\"secret\"")) {
                 return "{\"header\":{},\"token\":\"" + logins.incrementAndGet() + "\"}";
             }
-            return logins.get() < 2 ? "{\"code\":16,\"message\":\"etcdserver: invalid auth token\"}" : null;
+            return logins.get() < 3 ? "{\"code\":16,\"message\":\"etcdserver: " + error + "\"}" : null;
         })) {
             run(proxy.url(), target.url, "--source-password-file", password.toString())
                     .succeeded();
         }
-        assertThat(logins).hasValue(2);
+        assertThat(logins).hasValue(3);
     }
 
     @Test
