@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,18 @@ final class Invocation<T> {
 
     /** A call is stuck if it is still tracked this many supervisor ticks after its deadline or completion. */
     private static final int LATE_TICKS_MAX = 10;
+
+    /** What a call is waiting for. */
+    private enum Phase {
+        /** Nothing: a thread is choosing the next step, at the start or after an attempt. */
+        DECIDING,
+        SEARCHING_LEADER,
+        AWAITING_RESPONSE,
+        BACKING_OFF,
+        RELOADING_TOKEN,
+        /** The result is reported or about to be, so no attempt may start. No phase follows. */
+        ENDED
+    }
 
     private final Operation<T> operation;
     private final boolean retryable;
@@ -70,11 +83,12 @@ final class Invocation<T> {
     /** Endpoints that this call no longer tries, because they are not Balsa servers or TLS failed. */
     private Set<Endpoint> wrongServers = Set.of();
 
+    private Phase phase = Phase.DECIDING;
+    /** Cancels the timer of the current phase: the attempt's timeout, or the backoff. */
+    private @Nullable Runnable cancelPhaseTimer;
+
     private int redirectsInARow;
-    private boolean isSearchingLeader;
     private boolean hasTriedNewToken;
-    /** Whether the call's failure is being reported, so that no attempt may start. */
-    private boolean isEnding;
     /**
      * The number of attempts that may have been applied. An attempt counts from before it is sent until there is proof
      * that it was not applied, so the call can fail at any moment.
@@ -92,9 +106,6 @@ final class Invocation<T> {
      * because an overloaded cluster would delay each retry just as long.
      */
     private HttpTransport.@Nullable Exchange overdue;
-
-    private @Nullable Runnable cancelAttemptTimeout;
-    private @Nullable Runnable cancelBackoff;
 
     Invocation(
             Operation<T> operation,
@@ -147,7 +158,7 @@ final class Invocation<T> {
         if (cause == null) {
             deadlinePassed();
         } else {
-            abandonAttempt(stopAttempts(), "no response yet");
+            stopAttempts();
             fail("no_answer", "the client failed internally: " + cause, cause);
         }
         release();
@@ -166,13 +177,31 @@ final class Invocation<T> {
 
     /** Fails the call with an error code such as {@code closed}, unless it has already completed. */
     void end(String code, String why) {
-        abandonAttempt(stopAttempts(), "no response yet");
+        stopAttempts();
+        fail(code, why, null);
+    }
+
+    /** Prevents further attempts, and records what the call was waiting for. */
+    private void stopAttempts() {
+        HttpTransport.Exchange unanswered;
         synchronized (this) {
-            if (isSearchingLeader) {
+            if (phase == Phase.SEARCHING_LEADER) {
                 leaderSearch.report(attempts);
             }
+            enter(Phase.ENDED);
+            unanswered = exchange;
         }
-        fail(code, why, null);
+        abandonAttempt(unanswered, "no response yet");
+    }
+
+    /** Moves to the next phase, and returns whether the call is still running. */
+    private synchronized boolean enter(Phase next) {
+        phase = phase == Phase.ENDED || result.isDone() ? Phase.ENDED : next;
+        if (cancelPhaseTimer != null) {
+            cancelPhaseTimer.run();
+            cancelPhaseTimer = null;
+        }
+        return phase != Phase.ENDED;
     }
 
     /** The server that a call waits for. */
@@ -185,7 +214,7 @@ final class Invocation<T> {
      */
     synchronized @Nullable Waiting waiting(Endpoints among) {
         boolean mayFailOver = endpoints == among && !operation.isTransfer();
-        return exchange != null && currentEndpoint != null && mayFailOver
+        return phase == Phase.AWAITING_RESPONSE && currentEndpoint != null && mayFailOver
                 ? new Waiting(currentEndpoint, sentAtNanos)
                 : null;
     }
@@ -247,12 +276,7 @@ final class Invocation<T> {
             overdue = null;
             unfinished = exchange;
             exchange = null;
-            if (cancelAttemptTimeout != null) {
-                cancelAttemptTimeout.run();
-            }
-            if (cancelBackoff != null) {
-                cancelBackoff.run();
-            }
+            enter(Phase.ENDED);
         }
         if (unfinished != null) {
             unfinished.abort();
@@ -265,40 +289,38 @@ final class Invocation<T> {
     /** Tries the next server, or starts a new round after a backoff if all have been tried. */
     private void attemptNext() {
         Endpoint chosen;
-        boolean certain;
         synchronized (this) {
             chosen = endpoints.choose(wantsLeader, triedThisRound);
             if (chosen == null) {
                 pause(Duration.ZERO);
                 return;
             }
-            // Find the leader before sending a write. If the write went to an unresponsive server, its outcome would be
-            // unknown, and it might not be safe to retry.
-            isSearchingLeader = !operation.reads() && endpoints.isUncertain(chosen);
-            certain = !isSearchingLeader;
         }
-        if (certain) {
+        if (operation.reads() || !endpoints.isUncertain(chosen)) {
             attempt(chosen);
             return;
         }
-        var unused = leaderSearch
-                .find()
-                .thenAccept(found -> guarded(() -> {
-                    Endpoint server = found.server();
-                    if (server != null && found.leads()) {
-                        endpoints.setLeader(server);
-                    }
-                    synchronized (this) {
-                        isSearchingLeader = false;
-                    }
-                    attempt(server == null ? chosen : server);
-                }));
+        // Find the leader before sending a write. If the write went to an unresponsive server, its outcome would be
+        // unknown, and it might not be safe to retry.
+        searchLeader(found -> {
+            Endpoint server = found.server();
+            if (server != null && found.leads()) {
+                endpoints.setLeader(server);
+            }
+            attempt(server == null ? chosen : server);
+        });
+    }
+
+    private void searchLeader(Consumer<LeaderSearch.Found> next) {
+        if (enter(Phase.SEARCHING_LEADER)) {
+            var unused = leaderSearch.find().thenAccept(found -> guarded(() -> next.accept(found)));
+        }
     }
 
     private void attempt(Endpoint endpoint) {
         HttpTransport.Exchange started;
         synchronized (this) {
-            if (isEnding || result.isDone()) {
+            if (!enter(Phase.AWAITING_RESPONSE)) {
                 return;
             }
             // Taken before open() reads the token, so that a token reloaded after that counts as newer than this
@@ -312,7 +334,7 @@ final class Invocation<T> {
             if (retryable) {
                 long left = endNanos - sentAtNanos;
                 long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
-                cancelAttemptTimeout = schedule(() -> onAttemptTimeout(started, nanos), nanos);
+                cancelPhaseTimer = schedule(() -> onAttemptTimeout(started, nanos), nanos);
             }
         }
         var unused = started.reply()
@@ -330,8 +352,8 @@ final class Invocation<T> {
         redirectsInARow = 0;
         triedThisRound.clear();
         triedThisRound.addAll(wrongServers);
-        if (!result.isDone()) {
-            cancelBackoff = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
+        if (enter(Phase.BACKING_OFF)) {
+            cancelPhaseTimer = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
         }
     }
 
@@ -339,12 +361,6 @@ final class Invocation<T> {
         if (abandonAttempt(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms")) {
             attemptNext();
         }
-    }
-
-    /** Prevents further attempts, and returns the one in flight, if any. */
-    private synchronized HttpTransport.@Nullable Exchange stopAttempts() {
-        isEnding = true;
-        return exchange;
     }
 
     private synchronized boolean maybeApplied() {
@@ -370,9 +386,10 @@ final class Invocation<T> {
                 return false;
             }
             exchange = null;
+            boolean isRunning = enter(Phase.DECIDING);
             markEndpointFailed(endpoint);
             attempts.addAbandoned(endpoint, why);
-            if (mayStayOpen && overdue == null && !result.isDone()) {
+            if (mayStayOpen && overdue == null && isRunning) {
                 overdue = late;
                 return true;
             }
@@ -403,9 +420,7 @@ final class Invocation<T> {
             return false;
         }
         exchange = null;
-        if (cancelAttemptTimeout != null) {
-            cancelAttemptTimeout.run();
-        }
+        enter(Phase.DECIDING);
         return true;
     }
 
@@ -488,7 +503,7 @@ final class Invocation<T> {
             fail(outcome.code(), outcome.text(), null);
             return;
         }
-        var unused = leaderSearch.find().thenAccept(found -> {
+        searchLeader(found -> {
             key.resetSince();
             pause(Duration.ZERO);
         });
@@ -584,18 +599,19 @@ final class Invocation<T> {
     private void unauthenticated(Endpoint endpoint, Outcome.Refused refused) {
         CompletableFuture<Boolean> hasNewToken;
         synchronized (this) {
+            enter(Phase.RELOADING_TOKEN);
             hasNewToken = hasTriedNewToken
                     ? CompletableFuture.completedFuture(false)
                     : credentials.isNewerThan(tokenReadAtNanos);
             hasTriedNewToken = true;
         }
-        var unused = hasNewToken.thenAccept(again -> {
+        var unused = hasNewToken.thenAccept(again -> guarded(() -> {
             if (again) {
                 attempt(endpoint);
             } else {
                 end(Problem.UNAUTHENTICATED, refused);
             }
-        });
+        }));
     }
 
     private void succeed(Endpoint endpoint, HttpTransport.Reply reply) {
