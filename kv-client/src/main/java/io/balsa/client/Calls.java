@@ -31,7 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -56,8 +55,8 @@ final class Calls implements AutoCloseable {
     private final Scheduler clock;
 
     private final Observers observers;
-    private final int inFlightMax;
-    private final Semaphore freeSlots;
+    private final Callbacks callbacks;
+    private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
     private final LeaderSearch leaderSearch;
     private final LeaderMonitor leaderMonitor;
@@ -66,6 +65,16 @@ final class Calls implements AutoCloseable {
     private final Supervisor supervisor;
     private final Runnable releaseSlot;
     private volatile boolean closed;
+
+    /** Who receives a call's result. */
+    private enum Receiver {
+        /** The client itself. The call does not count toward the in-flight limit. */
+        CLIENT,
+        /** A blocked application thread, which also waits for capacity. */
+        THREAD,
+        /** The application's future, which completes on the callback executor. */
+        FUTURE
+    }
 
     /**
      * An operation with its options.
@@ -91,6 +100,7 @@ final class Calls implements AutoCloseable {
             boolean batching,
             Duration watchIdleTimeout,
             Observers observers,
+            Callbacks callbacks,
             TimerThread timer,
             Scheduler clock) {
         this.endpoints = endpoints;
@@ -98,9 +108,9 @@ final class Calls implements AutoCloseable {
         this.credentials = credentials;
         this.defaults = defaults;
         this.observers = observers;
-        this.inFlightMax = inFlightMax;
-        this.freeSlots = new Semaphore(inFlightMax);
-        this.releaseSlot = freeSlots::release;
+        this.callbacks = callbacks;
+        this.slots = new CallSlots(inFlightMax);
+        this.releaseSlot = slots::release;
         this.timer = timer;
         this.clock = clock;
         this.sender = sender(transport::open, batching, clock);
@@ -131,9 +141,9 @@ final class Calls implements AutoCloseable {
         });
     }
 
-    private static Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler schedule) {
+    private Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler schedule) {
         return batching
-                ? new BatchingSender(opener, schedule)
+                ? new BatchingSender(opener, schedule, callbacks::inOneTask)
                 : (endpoint, operation) ->
                         opener.open(endpoint, operation.request().get());
     }
@@ -166,7 +176,7 @@ final class Calls implements AutoCloseable {
         return startInternal(
                 call,
                 (endpoint, operation) ->
-                        transport.openInternal(endpoint, operation.request().get()));
+                        transport.open(endpoint, operation.request().get()));
     }
 
     /** Starts a background long-polling call on a dedicated connection. */
@@ -180,7 +190,7 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> startInternal(Call<T> call, Sender own) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, own, observed), observed, () -> {});
+        return begin(invocation(call, endpoints, own, observed), observed, Receiver.CLIENT);
     }
 
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
@@ -190,17 +200,25 @@ final class Calls implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {
-        return start(call, endpoints);
+        return start(call, endpoints, Receiver.FUTURE);
+    }
+
+    /**
+     * Starts a call on behalf of a blocking method, after waiting for capacity. Its callbacks run on the I/O thread and
+     * must not block.
+     */
+    <T> CompletableFuture<T> startBlocking(Call<T> call) {
+        return start(call, endpoints, Receiver.THREAD);
     }
 
     /** Starts a call that is sent only to {@code endpoint}. */
     <T> CompletableFuture<T> startFrom(Endpoint endpoint, Call<T> call) {
-        return start(call, Endpoints.only(endpoint));
+        return start(call, Endpoints.only(endpoint), Receiver.FUTURE);
     }
 
-    private <T> CompletableFuture<T> start(Call<T> call, Endpoints targets) {
+    private <T> CompletableFuture<T> start(Call<T> call, Endpoints targets, Receiver receiver) {
         ObservedCall observed = observers.callStarted(call.operation(), false);
-        return run(invocation(call, targets, sender, observed), observed, call);
+        return run(invocation(call, targets, sender, observed), observed, call, receiver);
     }
 
     <T> T await(Call<T> call) {
@@ -222,40 +240,45 @@ final class Calls implements AutoCloseable {
         return observed == null ? result : observed.reporting(result);
     }
 
-    private <T> CompletableFuture<T> run(Invocation<T> invocation, @Nullable ObservedCall observed, Call<T> call) {
+    private <T> CompletableFuture<T> run(
+            Invocation<T> invocation, @Nullable ObservedCall observed, Call<T> call, Receiver receiver) {
+        try {
+            checkLeases(call);
+            if (receiver == Receiver.THREAD) {
+                slots.await(call.operation(), call.options().deadline());
+            } else {
+                slots.take(call.operation());
+            }
+            invocation.result().beforeCompletion(releaseSlot);
+            checkLeases(call); // A lease may have been lost during the wait.
+        } catch (BalsaException rejected) {
+            invocation.result().completeExceptionally(rejected);
+            return reported(observed, invocation.result());
+        }
+        return begin(invocation, observed, receiver);
+    }
+
+    private static void checkLeases(Call<?> call) {
         for (Lease lease : call.leases()) {
             if (!lease.isAlive()) {
                 String why = call.operation().name() + ": not applied: " + lease;
-                return reported(
-                        observed,
-                        CompletableFuture.failedFuture(
-                                lease instanceof Held
-                                        ? new FenceLostException(why, List.of(), null)
-                                        : new NotAppliedException("lease_lost", why, List.of(), null)));
+                throw lease instanceof Held
+                        ? new FenceLostException(why, List.of(), null)
+                        : new NotAppliedException("lease_lost", why, List.of(), null);
             }
         }
-        if (!freeSlots.tryAcquire()) {
-            return reported(
-                    observed,
-                    CompletableFuture.failedFuture(new NotAppliedException(
-                            "client_busy",
-                            call.operation().name() + ": not applied: the client has reached its limit of "
-                                    + inFlightMax
-                                    + (inFlightMax == 1 ? " call" : " calls")
-                                    + " in flight (inFlightMax)",
-                            List.of(),
-                            null)));
-        }
-        return begin(invocation, observed, releaseSlot);
     }
 
-    private <T> CompletableFuture<T> begin(Invocation<T> invocation, @Nullable ObservedCall observed, Runnable ended) {
+    private <T> CompletableFuture<T> begin(
+            Invocation<T> invocation, @Nullable ObservedCall observed, Receiver receiver) {
         CallFuture<T> result = invocation.result();
-        result.beforeCompletion(ended);
         CompletableFuture<T> visible;
         try {
             visible = reported(observed, result);
-            invocation.deliversThrough(visible);
+            if (receiver == Receiver.FUTURE) {
+                visible = callbacks.deliver(visible);
+            }
+            invocation.deliversThrough(visible, receiver == Receiver.FUTURE);
             var unused = visible.whenComplete((value, error) -> {
                 result.release(); // cancel() alone does not free the call's in-flight slot.
                 inFlight.remove(invocation);
@@ -280,14 +303,13 @@ final class Calls implements AutoCloseable {
         checkMayBlock(call.operation().name());
         ObservedCall observed = observers.callStarted(call.operation(), false);
         Invocation<T> invocation = invocation(call, targets, sender, observed);
-        CompletableFuture<T> result = run(invocation, observed, call);
+        CompletableFuture<T> result = run(invocation, observed, call, Receiver.THREAD);
         try {
-            return result.get(call.options().deadline().toNanos() + TIMER_GRACE_NANOS, TimeUnit.NANOSECONDS);
+            return result.get(invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS, TimeUnit.NANOSECONDS);
         } catch (ExecutionException failed) {
             throw inCallersThread(failed.getCause());
         } catch (TimeoutException timerIsBlocked) {
-            invocation.end(
-                    "deadline", "timed out after " + call.options().deadline().toMillis() + " ms");
+            invocation.deadlinePassed();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             invocation.end("interrupted", "the calling thread was interrupted");
@@ -347,13 +369,18 @@ final class Calls implements AutoCloseable {
 
     @Override
     public void close() {
+        slots.close();
         leases.close();
+        callbacks.close();
         closed = true;
         supervisor.close();
         watches.close();
         sender.stop();
         renewals.stop();
-        inFlight.forEach(invocation -> invocation.end("closed", "the client was closed"));
+        inFlight.forEach(invocation -> {
+            invocation.end("closed", "the client was closed");
+            invocation.deliverNow();
+        });
         timer.close();
         transport.close();
     }

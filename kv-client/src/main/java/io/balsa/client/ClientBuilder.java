@@ -242,8 +242,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Limits the number of concurrent calls. Further calls fail immediately with the code {@code client_busy}. The
-     * default is 10,000.
+     * Limits the number of concurrent calls. Further asynchronous calls fail immediately with the code
+     * {@code client_busy}. Blocking calls first wait for capacity until their deadline. The default is 10,000.
      *
      * @param calls the maximum number of calls in flight
      * @return this builder
@@ -280,11 +280,14 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the executor that runs callbacks attached to futures. The default is a pool of four threads.
+     * Sets the executor that runs callbacks attached to futures. The default is a pool of four threads. Blocking
+     * calls, retries and lease renewals do not use it. Futures of locks, watches and caches have their own threads.
      *
      * <p>With {@code Runnable::run}, callbacks run on the I/O thread, which saves a thread switch per call. A callback
      * that blocks then stalls the whole client, and blocking client methods throw {@link IllegalStateException}.
-     * Failures without a response, such as timeouts, may be delivered on a different thread.
+     *
+     * <p>A future completes on another thread if the executor rejects it, has not run it a second after the call's
+     * deadline, or the client is closed.
      *
      * @param executor the executor, which the client does not shut down
      * @return this builder
@@ -350,7 +353,6 @@ public final class ClientBuilder {
                 connectTimeout,
                 connectionsPerEndpointMax,
                 InetAddress::getAllByName,
-                callbackExecutor,
                 observing);
         TimerThread timer = new TimerThread();
         Scheduler clock = callClock == null ? timer : callClock;
@@ -365,6 +367,7 @@ public final class ClientBuilder {
                 batching,
                 watchIdleTimeout,
                 observing,
+                new Callbacks(callbackExecutor),
                 timer,
                 clock);
         calls.leases().releaseLocksOnClose(releaseLocksOnClose);

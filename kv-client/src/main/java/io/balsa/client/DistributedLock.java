@@ -147,10 +147,16 @@ public final class DistributedLock {
      * @return a future that completes with the holder, or empty if the lock is free
      */
     public CompletableFuture<Optional<Holder>> holderAsync(CallOption... options) {
-        return Futures.map(
-                calls.start(LockCalls.holder(name, calls.options(options))),
-                Optional::of,
-                DistributedLock::emptyIfNotHeld);
+        return emptyIfFree(calls.start(LockCalls.holder(name, calls.options(options))));
+    }
+
+    /** Starts reading the holder on behalf of a blocking method. */
+    CompletableFuture<Optional<Holder>> requestHolder() {
+        return emptyIfFree(calls.startBlocking(LockCalls.holder(name, calls.options())));
+    }
+
+    private static CompletableFuture<Optional<Holder>> emptyIfFree(CompletableFuture<Holder> read) {
+        return Futures.map(read, Optional::of, DistributedLock::emptyIfNotHeld);
     }
 
     private static Optional<Holder> emptyIfNotHeld(RuntimeException failure) {

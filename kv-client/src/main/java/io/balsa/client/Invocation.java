@@ -71,6 +71,8 @@ final class Invocation<T> {
     private final CallFuture<T> result = new CallFuture<>();
     /** The future that the caller holds: {@link #result} or one derived from it. */
     private volatile CompletableFuture<T> visible = result;
+    /** Whether the callback executor completes {@link #visible}, which it may delay until the deadline. */
+    private volatile boolean usesExecutor;
     /** The internal error that prevents the call from continuing, or null. */
     private volatile @Nullable Throwable internalError;
     /** The supervisor ticks since the call's deadline or completion. Confined to the supervisor's thread. */
@@ -133,12 +135,17 @@ final class Invocation<T> {
         return result;
     }
 
-    void deliversThrough(CompletableFuture<T> derived) {
+    void deliversThrough(CompletableFuture<T> derived, boolean byExecutor) {
         visible = derived;
+        usesExecutor = byExecutor;
+    }
+
+    Duration timeLeft() {
+        return Duration.ofNanos(endNanos - timer.nanoTime());
     }
 
     void start() {
-        Runnable cancelDeadline = timer.arm(deadline, this::deadlinePassed);
+        Runnable cancelDeadline = timer.arm(timeLeft(), this::deadlinePassed);
         var unused = result.whenComplete((value, error) -> {
             cancelDeadline.run();
             release();
@@ -146,9 +153,9 @@ final class Invocation<T> {
         attemptNext();
     }
 
-    /** Returns whether an internal error or a blocked timer keeps the call from finishing. Called once per tick. */
+    /** Returns whether an internal error or a blocked thread keeps the call from finishing. Called once per tick. */
     boolean isStuck() {
-        boolean isLate = result.isDone() || timer.nanoTime() - endNanos > 0;
+        boolean isLate = (result.isDone() && !usesExecutor) || timer.nanoTime() - endNanos > 0;
         return (isLate && ++lateTicks % LATE_TICKS_MAX == 0) || (!isLate && internalError != null);
     }
 
@@ -162,6 +169,11 @@ final class Invocation<T> {
             fail("no_answer", "the client failed internally: " + cause, cause);
         }
         release();
+        deliverNow();
+    }
+
+    /** Completes the caller's future on this thread. The call must have ended. */
+    void deliverNow() {
         result.handle((value, error) -> error == null ? visible.complete(value) : visible.completeExceptionally(error))
                 .join();
     }
@@ -264,7 +276,7 @@ final class Invocation<T> {
         }
     }
 
-    private void deadlinePassed() {
+    void deadlinePassed() {
         end("deadline", "timed out after " + deadline.toMillis() + " ms");
     }
 

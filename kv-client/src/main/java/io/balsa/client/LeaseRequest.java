@@ -43,13 +43,14 @@ final class LeaseRequest<R, T> {
         this.steps = new StepChain(leases.supervisor(), this::recover);
     }
 
-    CompletableFuture<T> start(Calls calls) {
+    /** Sends the request with {@code sender}, which determines the thread that completes the result. */
+    CompletableFuture<T> start(Function<Calls.Call<R>, CompletableFuture<R>> sender) {
         if (leases.lifecycle().isClosed()) {
             return CompletableFuture.failedFuture(closed());
         }
         leases.lifecycle().track(settled, () -> leases.runCallback(() -> result.completeExceptionally(closed())));
         steps.start(() -> {
-            CompletableFuture<R> response = calls.start(call);
+            CompletableFuture<R> response = sender.apply(call);
             var unused =
                     response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
         });

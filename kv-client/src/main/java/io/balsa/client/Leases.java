@@ -55,34 +55,41 @@ final class Leases implements AutoCloseable {
     }
 
     Lease grant(Duration ttl, CallOptions options) {
-        return calls.await("lease", () -> grantAsync(ttl, options));
+        return calls.await("lease", () -> grantRenewing(ttl, options));
     }
 
     CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
-        return obtain(LeaseCalls.grant(ttl, options), this::asLease, Lease::close);
+        return this.<Lease>request(LeaseCalls.grant(ttl, options), this::asLease, Lease::close)
+                .start(calls::start);
     }
 
-    CompletableFuture<RenewingLease> grantRenewing(Duration ttl) {
-        return obtain(LeaseCalls.grant(ttl, calls.options()), this::asLease, Lease::close);
+    /** Requests a lease on behalf of a blocking method. */
+    CompletableFuture<RenewingLease> grantRenewing(Duration ttl, CallOptions options) {
+        return request(LeaseCalls.grant(ttl, options), this::asLease, Lease::close)
+                .start(calls::startBlocking);
     }
 
     /** Starts renewing an existing lease. */
     Lease adopt(long lease, CallOptions options) {
-        return calls.await("keepAlive " + lease, () -> adoptAsync(lease, options));
+        return calls.await("keepAlive " + lease, () -> adoption(lease, options).start(calls::startBlocking));
     }
 
     CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
+        return adoption(lease, options).start(calls::start);
+    }
+
+    private LeaseRequest<LeaseCalls.Granted, Lease> adoption(long lease, CallOptions options) {
         // If the call is cancelled, only stop renewing: the lease belongs to another client.
-        return obtain(LeaseCalls.keepAlive(lease, options), this::asLease, RenewingLease::stopRenewing);
+        return request(LeaseCalls.keepAlive(lease, options), this::asLease, RenewingLease::stopRenewing);
     }
 
     private RenewingLease asLease(RenewingLease lease) {
         return observed(LeaseLoss.Kind.LEASE, "", lease);
     }
 
-    private <T> CompletableFuture<T> obtain(
+    private <T> LeaseRequest<LeaseCalls.Granted, T> request(
             Calls.Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
-        return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted).start(calls);
+        return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted);
     }
 
     /** Acquires the lock if it is free, and returns empty otherwise. */
@@ -98,7 +105,7 @@ final class Leases implements AutoCloseable {
             return Optional.of(calls.<Held>await(
                     operation,
                     () -> new LeaseRequest<>(this, call, LockCalls.LockResponse::lease, hold, Lease::close)
-                            .start(calls)));
+                            .start(calls::startBlocking)));
         } catch (NotAppliedException refused) {
             if (refused.code().equals("lock_held")) {
                 return Optional.empty();

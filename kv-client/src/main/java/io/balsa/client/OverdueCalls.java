@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Fails calls that are stuck past their deadline because of an internal error or a blocked timer thread. */
+/** Fails calls that are stuck past their deadline because of an internal error or a blocked thread. */
 final class OverdueCalls extends Supervisor.Task {
     private final Supervisor supervisor;
     private final Set<Invocation<?>> inFlight;

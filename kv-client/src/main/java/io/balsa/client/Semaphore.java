@@ -121,7 +121,7 @@ public final class Semaphore {
                 break;
             }
             long current =
-                    waiter.retry(queueLock::holderAsync).map(Holder::fence).orElse(0L);
+                    waiter.retry(queueLock::requestHolder).map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
                 stalled = new TimeLimit(calls.options().deadline());

@@ -52,12 +52,12 @@ final class Waiter implements AutoCloseable {
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key across retries. */
     <T> T call(Calls.Call<T> call) {
-        return retry(() -> calls.start(call));
+        return retry(() -> calls.startBlocking(call));
     }
 
     /** Grants a lease, which the caller must close. */
     RenewingLease lease(Duration ttl) {
-        RenewingLease lease = retry(() -> calls.leases().grantRenewing(ttl));
+        RenewingLease lease = retry(() -> calls.leases().grantRenewing(ttl, calls.options()));
         try {
             wakeOn(lease.lost());
         } catch (RuntimeException | Error failure) {

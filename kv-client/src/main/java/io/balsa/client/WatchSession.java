@@ -116,8 +116,8 @@ final class WatchSession implements Watch {
                 listener.disconnected(lastFailure);
             }
             hasReceivedEventThisRound = false;
-            long pauseNanos = backoff.nextNanos(Duration.ZERO);
-            watches.runLater(pauseNanos, steps.next(Duration.ofNanos(pauseNanos), this::connect));
+            Duration pause = Duration.ofNanos(backoff.nextNanos(Duration.ZERO));
+            watches.schedule(pause, steps.next(pause, this::connect));
             return;
         }
         tried.add(chosen);

@@ -127,13 +127,9 @@ final class Watches implements AutoCloseable {
         }
     }
 
-    /** Schedules a task and returns an action that cancels it. */
-    Runnable schedule(Duration time, Runnable late) {
-        return timer.arm(time, late);
-    }
-
-    void runLater(long nanos, Runnable task) {
-        timer.arm(Duration.ofNanos(nanos), () -> run(task));
+    /** Schedules a task, which may run application code, and returns an action that cancels it. */
+    Runnable schedule(Duration time, Runnable task) {
+        return timer.arm(time, () -> run(task));
     }
 
     @Override

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.client.FakeServer.Response;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -75,6 +78,49 @@ final class CallbackExecutorTest {
             assertThat(next.get(5, TimeUnit.SECONDS).modRevision()).isEqualTo(57);
             client.put("fourth", "v"); // From elsewhere it may.
             assertThat(server.requests()).hasSize(4);
+        }
+    }
+
+    @Test
+    void busyExecutorDelaysOnlyFutures() throws Exception {
+        BlockingQueue<Runnable> queued = new LinkedBlockingQueue<>();
+        try (BalsaClient client = builder()
+                .deadline(Duration.ofSeconds(50))
+                .inFlightMax(1)
+                .callbackExecutor(queued::add)
+                .build()) {
+            CompletableFuture<PutResult> future = client.putAsync("a", "v");
+            assertThat(client.put("b", "v").modRevision()).isEqualTo(57);
+            assertThat(future).isNotDone();
+            queued.take().run();
+            assertThat(future).isCompleted();
+        }
+    }
+
+    @Test
+    void resultThatTheExecutorNeverRunsArrivesAfterTheDeadlineOrOnClose() throws Exception {
+        ManualClock clock = new ManualClock();
+        Semaphore dropped = new Semaphore(0);
+        CompletableFuture<PutResult> last;
+        try (BalsaClient client = clock.client(server.url())
+                .callbackExecutor(task -> dropped.release())
+                .build()) {
+            CompletableFuture<PutResult> future = client.putAsync("a", "v");
+            dropped.acquire();
+            clock.advance(Duration.ofMinutes(1));
+            assertThat(future.get().modRevision()).isEqualTo(57);
+            last = client.putAsync("b", "v");
+            dropped.acquire();
+        }
+        assertThat(last).isCompleted();
+    }
+
+    @Test
+    void callbackThatTheExecutorRejectsStaysOffTheEventLoop() throws Exception {
+        ExecutorService rejecting = Executors.newSingleThreadExecutor();
+        rejecting.shutdown();
+        try (BalsaClient client = builder().callbackExecutor(rejecting).build()) {
+            assertThat(threadOf(client)).matches("balsa-client-[0-9]+");
         }
     }
 

@@ -226,12 +226,12 @@ final class DeadlineTest {
     }
 
     @Test
-    void callOverTheInFlightLimitFailsImmediatelyAsNotApplied() throws Exception {
+    void asyncCallOverTheInFlightLimitFailsImmediatelyAsNotApplied() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
                 BalsaClient client =
                         clock.client(FakeServer.url(hole)).inFlightMax(1).build()) {
             var first = client.putAsync("a", "v");
-            var failure = catchThrowableOfType(NotAppliedException.class, () -> client.put("b", "v"));
+            var failure = catchThrowableOfType(NotAppliedException.class, () -> Calls.join(client.putAsync("b", "v")));
             assertThat(failure.code()).isEqualTo("client_busy");
             assertThat(failure).hasMessageContaining("1 call").hasMessageContaining("inFlightMax");
             Socket cancelled = awaitRequest(hole);
@@ -266,7 +266,10 @@ final class DeadlineTest {
     void waitingCallEndsInTimeEvenWhenACallbackBlocksTheTimer() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
+                BalsaClient client = BalsaClient.builder()
+                        .endpoints(FakeServer.url(hole))
+                        .callbackExecutor(Runnable::run)
+                        .build()) {
             CountDownLatch blocked = new CountDownLatch(1);
             var unused = client.putAsync("a", "v", CallOption.deadline(SECOND)).whenComplete((value, error) -> {
                 blocked.countDown();
@@ -306,7 +309,7 @@ final class DeadlineTest {
         clock.advance(time.minusNanos(1));
         assertThat(call).isNotDone();
         clock.advance(Duration.ofNanos(1));
-        assertThat(call).isDone();
+        Await.until(call::isDone);
     }
 
     /** Accepts a connection, and waits for the first byte of a request on it. */

@@ -231,7 +231,7 @@ final class LeaseTest {
         opened.add(0, client);
         Lease lease = client.lease(TTL);
         CompletableFuture<PutResult> slow = client.putAsync("k", "v");
-        assertThatThrownBy(() -> client.put("k", "v")).hasMessageContaining("inFlightMax");
+        assertThatThrownBy(client.putAsync("k", "v")::join).hasMessageContaining("inFlightMax");
         Await.until(() -> renewals(server) >= 2);
         assertThat(slow).isNotDone();
         assertThat(lease.isAlive()).isTrue();

@@ -52,7 +52,7 @@ final class NettyTransportTest {
 
     private static HttpTransport transport(int connections) {
         return new NettyTransport(
-                "test", PLAIN, Duration.ofSeconds(1), connections, InetAddress::getAllByName, null, Observers.NONE);
+                "test", PLAIN, Duration.ofSeconds(1), connections, InetAddress::getAllByName, Observers.NONE);
     }
 
     private static Request put(String target, String body) {
@@ -296,7 +296,7 @@ final class NettyTransportTest {
         };
         try (FakeServer server = new FakeServer(request -> Response.json(200, "{}"));
                 HttpTransport transport =
-                        new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 20, resolver, null, Observers.NONE)) {
+                        new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 20, resolver, Observers.NONE)) {
             for (int i = 0; i < 20; i++) {
                 transport
                         .open(Endpoint.parse("http://stuck:" + server.port()), put("/stuck", "x"))
@@ -316,7 +316,7 @@ final class NettyTransportTest {
     }
 
     private static HttpTransport transport(HostResolver.Resolver resolver) {
-        return new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 1, resolver, null, Observers.NONE);
+        return new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 1, resolver, Observers.NONE);
     }
 
     private static int answer(HttpTransport transport, String url) throws Exception {

@@ -320,7 +320,7 @@ final class WatchTest {
         RecordingListener onTimer = new RecordingListener();
         CompletableFuture<Watch> first = client.getAsync("k").thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
-        client.calls.watches().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
+        client.calls.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
         attached.countDown();
         CompletableFuture.allOf(first, second).get();
         mayStart.countDown();

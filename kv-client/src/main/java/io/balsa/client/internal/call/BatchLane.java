@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class BatchLane {
     private final BatchEntry.Queue queue;
     private final BatchingSender.Opener transport;
     private final Scheduler timer;
+    private final BiConsumer<Runnable, Runnable> delivery;
     private final BooleanSupplier stopped;
     private final BatchFormatChoice formats;
 
@@ -73,11 +75,13 @@ public final class BatchLane {
             BatchEntry.Queue queue,
             BatchingSender.Opener transport,
             Scheduler timer,
+            BiConsumer<Runnable, Runnable> delivery,
             BooleanSupplier stopped) {
         this.endpoint = endpoint;
         this.queue = queue;
         this.transport = transport;
         this.timer = timer;
+        this.delivery = delivery;
         this.stopped = stopped;
         this.formats = new BatchFormatChoice(queue, timer::nanoTime);
     }
@@ -302,17 +306,16 @@ public final class BatchLane {
         private void onResponse(HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
             // Hold back the next request while the callbacks run, so that the calls they start form one batch.
             slot.releaseAfter(DELIVERY_MAX);
-            try {
-                deliver(reply, failure);
-            } finally {
+            if (reply == null) {
+                operations.forEach(operation -> operation.end(null, failure));
                 slot.release();
+            } else {
+                delivery.accept(() -> deliver(reply), slot::release);
             }
         }
 
-        private void deliver(HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
-            if (reply == null) {
-                operations.forEach(operation -> operation.end(null, failure));
-            } else if (reply.status() == 200) {
+        private void deliver(HttpTransport.Reply reply) {
+            if (reply.status() == 200) {
                 deliver(BatchResponse.of(reply, written().size()));
             } else if (formats.fallBack(format, reply.status())) {
                 requeue(operations);

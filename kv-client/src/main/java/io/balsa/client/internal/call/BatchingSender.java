@@ -7,12 +7,14 @@ import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.support.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Combines concurrent operations into batch requests. */
 public final class BatchingSender implements Sender {
     private final Opener transport;
     private final Scheduler timer;
+    private final BiConsumer<Runnable, Runnable> delivery;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
     private volatile boolean stopped;
@@ -35,7 +37,13 @@ public final class BatchingSender implements Sender {
         HttpTransport.Exchange open(Endpoint endpoint, HttpTransport.Request request);
     }
 
-    public BatchingSender(Opener transport, Scheduler timer) {
+    /**
+     * Creates a sender.
+     *
+     * @param delivery runs its first argument, which ends the calls of a batch, and its second after their callbacks
+     */
+    public BatchingSender(Opener transport, Scheduler timer, BiConsumer<Runnable, Runnable> delivery) {
+        this.delivery = delivery;
         this.transport = transport;
         this.timer = timer;
     }
@@ -48,7 +56,7 @@ public final class BatchingSender implements Sender {
         }
         BatchLane lane = lanes.computeIfAbsent(
                 new LaneKey(endpoint, batchEntry.queue()),
-                key -> new BatchLane(endpoint, batchEntry.queue(), transport, timer, () -> stopped));
+                key -> new BatchLane(endpoint, batchEntry.queue(), transport, timer, delivery, () -> stopped));
         return new BatchedExchange(lane, operation, batchEntry);
     }
 

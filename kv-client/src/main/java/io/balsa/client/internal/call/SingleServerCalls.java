@@ -42,7 +42,6 @@ public final class SingleServerCalls implements AutoCloseable {
                 timeout.plusSeconds(1),
                 CONNECTIONS_PER_SERVER_MAX,
                 InetAddress::getAllByName,
-                Runnable::run,
                 Observers.NONE);
         // Without retries, a reused connection that the server has just closed would look like a failed server.
         headers.put("Connection", "close");
@@ -54,7 +53,7 @@ public final class SingleServerCalls implements AutoCloseable {
     /** Sends a GET request and waits for its response. Throws IllegalArgumentException if the URL is malformed. */
     public HttpTransport.Reply get(String url, String target)
             throws TransportException, TimeoutException, InterruptedException {
-        HttpTransport.Exchange exchange = transport.openInternal(
+        HttpTransport.Exchange exchange = transport.open(
                 Endpoint.parse(url), new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY));
         exchange.start();
         try {

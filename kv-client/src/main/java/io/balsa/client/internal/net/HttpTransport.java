@@ -11,20 +11,12 @@ import java.util.function.Supplier;
  * deadlines. Thread-safe.
  */
 public interface HttpTransport extends AutoCloseable {
-    /** Creates an exchange without starting it. */
+    /** Creates an exchange without starting it. Its response arrives on the I/O thread, which must not block. */
     Exchange open(Endpoint endpoint, Request request);
 
-    /**
-     * Creates an exchange for the client's internal use. It completes on the I/O thread, so blocked application
-     * callbacks cannot delay it.
-     */
-    default Exchange openInternal(Endpoint endpoint, Request request) {
-        return open(endpoint, request);
-    }
-
-    /** Creates an internal exchange, as {@link #openInternal} does, that goes to the front of the queue for a connection. */
+    /** Creates an exchange that goes to the front of the queue for a connection. */
     default Exchange openUrgent(Endpoint endpoint, Request request) {
-        return openInternal(endpoint, request);
+        return open(endpoint, request);
     }
 
     /** Is told on the I/O thread what the headers of each response say about the server. */

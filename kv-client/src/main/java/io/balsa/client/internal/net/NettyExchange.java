@@ -1,7 +1,6 @@
 package io.balsa.client.internal.net;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,6 @@ final class NettyExchange implements HttpTransport.Exchange {
     final boolean isUrgent;
     private final NettyTransport transport;
     private final ConnectionPool connections;
-    private final Executor callbacks;
     private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
 
     /** The connection that carries this exchange while it is in flight, otherwise null. Confined to the event loop. */
@@ -25,16 +23,10 @@ final class NettyExchange implements HttpTransport.Exchange {
     private boolean maybeSent;
     private @Nullable String abortReason;
 
-    /** Creates an exchange whose response future completes on {@code callbacks}. */
     NettyExchange(
-            NettyTransport transport,
-            ConnectionPool connections,
-            HttpTransport.Request request,
-            Executor callbacks,
-            boolean isUrgent) {
+            NettyTransport transport, ConnectionPool connections, HttpTransport.Request request, boolean isUrgent) {
         this.isUrgent = isUrgent;
         this.transport = transport;
-        this.callbacks = callbacks;
         this.connections = connections;
         this.request = request;
     }
@@ -73,16 +65,13 @@ final class NettyExchange implements HttpTransport.Exchange {
 
     void complete(HttpTransport.Reply response) {
         transport.unregister(this);
-        if (!reply.isDone()) {
-            callbacks.execute(() -> reply.complete(response));
-        }
+        reply.complete(response);
     }
 
     void fail(String why, @Nullable Throwable cause) {
         transport.unregister(this);
         if (!reply.isDone()) {
-            TransportException failure = new TransportException(why, maybeSent(), cause);
-            callbacks.execute(() -> reply.completeExceptionally(failure));
+            reply.completeExceptionally(new TransportException(why, maybeSent(), cause));
         }
     }
 

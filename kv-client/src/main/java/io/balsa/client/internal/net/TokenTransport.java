@@ -25,11 +25,6 @@ public final class TokenTransport implements HttpTransport {
     }
 
     @Override
-    public Exchange openInternal(Endpoint endpoint, Request request) {
-        return delegate.openInternal(endpoint, withToken(request));
-    }
-
-    @Override
     public Exchange openUrgent(Endpoint endpoint, Request request) {
         return delegate.openUrgent(endpoint, withToken(request));
     }

@@ -139,8 +139,7 @@ public final class MemberDiscovery {
     }
 
     private void get(HttpTransport transport, Endpoint server, String path, Consumer<View> then) {
-        HttpTransport.Exchange exchange =
-                transport.openInternal(server, Operation.getRequest(RequestTarget.path(path)));
+        HttpTransport.Exchange exchange = transport.open(server, Operation.getRequest(RequestTarget.path(path)));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();

@@ -1,15 +1,32 @@
 package io.balsa.client.internal.support;
 
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Creates named daemon threads. */
 public final class DaemonThreads implements ThreadFactory {
+    /** The size of a pool. Several threads keep one slow task from delaying the others. */
+    private static final int POOL_THREADS = 4;
+
+    private static final int IDLE_SECONDS = 30;
+
     private final String name;
     private final AtomicInteger count = new AtomicInteger();
 
     public DaemonThreads(String name) {
         this.name = name;
+    }
+
+    /** Returns a small pool whose threads start on demand and exit when idle. */
+    public ExecutorService newPool() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                POOL_THREADS, POOL_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     @Override
