@@ -195,7 +195,8 @@ final class Calls implements AutoCloseable {
 
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
     long download(Call<?> call, OutputStream out) throws IOException, InterruptedException {
-        return new Download(call.operation(), endpoints, transport, credentials)
+        checkMayBlock(call.operation().name());
+        return new Download(call.operation(), endpoints, transport, credentials, leases.lifecycle())
                 .to(out, call.options().deadline());
     }
 
@@ -313,6 +314,11 @@ final class Calls implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             invocation.end("interrupted", "the calling thread was interrupted");
+        } catch (RuntimeException | Error waitFailed) {
+            // For example, a ForkJoinPool cannot add a thread to replace this one.
+            if (result.cancel(false)) {
+                throw waitFailed;
+            }
         }
         return join(result);
     }
@@ -327,8 +333,8 @@ final class Calls implements AutoCloseable {
     }
 
     /**
-     * Starts an operation that enforces its own deadline, and waits for its result. An interrupt cancels the operation
-     * unless it has already completed.
+     * Starts an operation that enforces its own deadline, and waits for its result. If the wait ends in any other way,
+     * the operation is cancelled, unless it has already completed.
      */
     <T> T await(String name, Supplier<CompletableFuture<T>> operation) {
         checkMayBlock(name);
@@ -343,8 +349,12 @@ final class Calls implements AutoCloseable {
             if (result.cancel(false)) {
                 throw Lifecycle.interrupted(name);
             }
-            return join(result);
+        } catch (RuntimeException | Error waitFailed) {
+            if (result.cancel(false)) {
+                throw waitFailed;
+            }
         }
+        return join(result);
     }
 
     /** Returns whether blocking the current thread would stall the client's responses or timers. */

@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,16 +34,23 @@ final class Download {
     private final Endpoints endpoints;
     private final HttpTransport transport;
     private final TokenSource credentials;
+    private final Lifecycle lifecycle;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> tried = new HashSet<>();
     private final Backoff backoff = new Backoff();
     private final long beginNanos = System.nanoTime();
 
-    Download(Operation<?> operation, Endpoints endpoints, HttpTransport transport, TokenSource credentials) {
+    Download(
+            Operation<?> operation,
+            Endpoints endpoints,
+            HttpTransport transport,
+            TokenSource credentials,
+            Lifecycle lifecycle) {
         this.operation = operation;
         this.endpoints = endpoints;
         this.transport = transport;
         this.credentials = credentials;
+        this.lifecycle = lifecycle;
     }
 
     /**
@@ -60,7 +68,7 @@ final class Download {
             long written = 0;
             try {
                 ByteArrayOutputStream refusal = new ByteArrayOutputStream();
-                HttpTransport.Part part = stream.read(READ_TIMEOUT).get();
+                HttpTransport.Part part = read(stream);
                 while (true) {
                     if (part.status() == 200) {
                         out.write(part.bytes());
@@ -71,13 +79,16 @@ final class Download {
                     if (part.isLast()) {
                         break;
                     }
-                    part = stream.read(READ_TIMEOUT).get();
+                    part = read(stream);
                 }
                 if (part.status() == 200) {
                     return written;
                 }
                 why = describeRejection(next, part, refusal.toByteArray());
             } catch (ExecutionException broken) {
+                if (lifecycle.isClosed()) {
+                    throw Lifecycle.closed(operation.name());
+                }
                 why = String.valueOf(
                         broken.getCause() == null ? broken : broken.getCause().getMessage());
                 if (written > 0) {
@@ -90,6 +101,12 @@ final class Download {
             attempts.add(next, OneLine.of(why));
         }
         throw callFailure().failure("unavailable", why, null);
+    }
+
+    private HttpTransport.Part read(HttpTransport.Stream stream) throws ExecutionException, InterruptedException {
+        CompletableFuture<HttpTransport.Part> part = stream.read(READ_TIMEOUT);
+        lifecycle.track(part, () -> part.completeExceptionally(Lifecycle.closed(operation.name())));
+        return part.get();
     }
 
     /** Returns the next server to try, or null once all have failed and the deadline has passed. */

@@ -76,6 +76,9 @@ final class Watches implements AutoCloseable {
             started.complete(false);
         } catch (ExecutionException | TimeoutException late) {
             started.complete(false);
+        } catch (RuntimeException | Error waitFailed) {
+            watch.close();
+            throw waitFailed;
         }
         return watch;
     }

@@ -2,11 +2,9 @@ package io.balsa.client.internal.support;
 
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The time that a caller is willing to wait, counted from construction. Immutable and safe from overflow. */
 public final class TimeLimit {
@@ -35,14 +33,15 @@ public final class TimeLimit {
 
     /** Waits for the future within this limit, and returns whether it is done. Preserves the interrupt flag. */
     public boolean awaitUninterruptibly(CompletableFuture<?> future) {
+        // Unlike CompletableFuture.get, a latch does not throw in a ForkJoinPool that cannot add a thread.
+        CountDownLatch done = new CountDownLatch(1);
+        var unused = future.whenComplete((result, failure) -> done.countDown());
         boolean interrupted = false;
         while (!future.isDone() && !isExpired()) {
             try {
-                future.get(left().toNanos(), TimeUnit.NANOSECONDS);
+                boolean unusedToo = done.await(left().toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException deferred) {
                 interrupted = true;
-            } catch (ExecutionException | CancellationException | TimeoutException over) {
-                break;
             }
         }
         if (interrupted) {
