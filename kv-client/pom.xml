@@ -162,6 +162,12 @@
                   <pattern>com.fasterxml.jackson</pattern>
                   <shadedPattern>${shaded}.com.fasterxml.jackson</shadedPattern>
                 </relocation>
+                <!-- Hides the flight recorder from Netty, whose listener would keep the class loader alive forever. Netty
+                     tolerates the missing class. Its only other switch is a system property, which a library must not set. -->
+                <relocation>
+                  <pattern>jdk.jfr.FlightRecorder</pattern>
+                  <shadedPattern>${shaded}.absent.FlightRecorder</shadedPattern>
+                </relocation>
               </relocations>
               <filters>
                 <filter>
@@ -243,6 +249,7 @@
             <configuration>
               <includes>
                 <include>**/BalsaClientTest.java</include>
+                <include>**/ClassLoaderIT.java</include>
                 <include>**/NettyTransportTest.java</include>
                 <include>**/TlsTest.java</include>
               </includes>

@@ -335,7 +335,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Creates the client. Connections are opened on first use.
+     * Creates the client. Connections are opened on first use. All its threads get the calling thread's context class
+     * loader.
      *
      * @return the client, which the caller must close
      * @throws IllegalArgumentException if there is no endpoint, or an endpoint, token, file or TLS setting is invalid
@@ -389,7 +390,7 @@ public final class ClientBuilder {
         if (!tlsFiles.isEmpty()) {
             given.add(tlsFiles);
         }
-        if (!tlsStores.equals(TlsStores.NONE)) {
+        if (!tlsStores.isEmpty()) {
             given.add(tlsStores);
         }
         if (tlsSupplier != null) {

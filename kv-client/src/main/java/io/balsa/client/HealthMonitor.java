@@ -25,8 +25,7 @@ final class HealthMonitor implements AutoCloseable {
     private int toleratedFailures;
 
     /** Creates a monitor that calls one of the two listeners after each probe, except after a tolerated failure. */
-    HealthMonitor(HealthCheck check, String election, Runnable healthy, Consumer<String> unhealthy) {
-        DaemonThreads threads = new DaemonThreads("balsa-check-" + election);
+    HealthMonitor(HealthCheck check, DaemonThreads threads, Runnable healthy, Consumer<String> unhealthy) {
         this.check = check;
         this.healthy = healthy;
         this.unhealthy = unhealthy;

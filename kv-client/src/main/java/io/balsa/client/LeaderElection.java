@@ -61,9 +61,10 @@ public final class LeaderElection implements AutoCloseable {
         this.isHealthy = check == null;
         HealthMonitor monitor = check == null
                 ? null
-                : new HealthMonitor(check, OneLine.of(lock.name()), this::checkPassed, this::checkFailed);
+                : new HealthMonitor(
+                        check, leases.electionThreads("check", lock.name()), this::checkPassed, this::checkFailed);
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        this.thread = new DaemonThreads("balsa-leader-" + OneLine.of(lock.name())).newThread(() -> {
+        this.thread = leases.electionThreads("leader", lock.name()).newThread(() -> {
             try (monitor) {
                 runElectionLoop();
             } finally {

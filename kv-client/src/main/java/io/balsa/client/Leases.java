@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
@@ -19,6 +20,7 @@ final class Leases implements AutoCloseable {
     private final Calls calls;
     private final Scheduler timer;
     private final Executor threads;
+    private final DaemonThreads electionThreads = new DaemonThreads("balsa");
     private final Observers observers;
     private final Supervisor supervisor;
     private final Lifecycle lifecycle;
@@ -43,6 +45,10 @@ final class Leases implements AutoCloseable {
 
     LeaseRevoker releases() {
         return releases;
+    }
+
+    DaemonThreads electionThreads(String role, String election) {
+        return electionThreads.named(role + "-" + OneLine.of(election));
     }
 
     Supervisor supervisor() {

@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -31,6 +33,29 @@ import org.junit.jupiter.api.Timeout;
 /** The client is a guest in somebody else's program: it keeps its threads apart, says nothing unasked and leaves when it is told to. */
 @Timeout(60)
 final class HostProcessIsolationTest {
+    @Test
+    void threadsHaveTheContextClassLoaderOfTheThreadThatBuiltTheClient() throws Exception {
+        ClassLoader application = new ClassLoader() {};
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        try (FakeServer server = new FakeServer(new FakeLocks())) {
+            FutureTask<BalsaClient> built = new FutureTask<>(() -> BalsaClient.connect(server.url()));
+            Thread builder = new Thread(built);
+            builder.setContextClassLoader(application);
+            builder.start();
+            try (BalsaClient client = built.get();
+                    LeaderElection election = client.elect(
+                            "job", "", HealthCheck.of(() -> true), held -> new CountDownLatch(1).await())) {
+                Await.until(election::isLeader);
+                election.leaderAsync().get();
+                assertThat(Thread.getAllStackTraces().keySet())
+                        .filteredOn(thread ->
+                                !before.contains(thread) && thread.getName().startsWith("balsa-"))
+                        .hasSizeGreaterThan(6)
+                        .allMatch(thread -> application.equals(thread.getContextClassLoader()));
+            }
+        }
+    }
+
     @Test
     void clientThreadsAreNamedDaemonThreads() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();

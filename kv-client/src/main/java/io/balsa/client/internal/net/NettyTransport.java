@@ -1,10 +1,12 @@
 package io.balsa.client.internal.net;
 
 import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.TimeLimit;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -44,9 +46,23 @@ public final class NettyTransport implements HttpTransport {
         this.connectTimeout = connectTimeout;
         this.connectionsPerEndpointMax = connectionsPerEndpointMax;
         this.names = new HostResolver(resolver, new DaemonThreads(name + "-names").newPool());
-        Connection.loadClasses();
-        // No event loop group: Netty reports a group's termination on a non-daemon thread, which delays JVM exit.
-        this.loop = new ClosingEventLoop(new DaemonThreads(name + "-io"));
+        this.loop = newLoop(new DaemonThreads(name + "-io"));
+    }
+
+    /**
+     * Initializes Netty on a temporary thread. On the caller's, it would leave a thread-local value and keep stack
+     * traces in static fields, both of which retain the application's class loader.
+     */
+    private static EventLoop newLoop(DaemonThreads threads) {
+        CompletableFuture<EventLoop> created = CompletableFuture.supplyAsync(
+                () -> {
+                    Connection.loadClasses();
+                    // No event loop group: it reports its termination on a non-daemon thread, which delays JVM exit.
+                    return new ClosingEventLoop(threads);
+                },
+                task -> threads.named("start").newThread(task).start());
+        new TimeLimit(TimeLimit.FOREVER).awaitUninterruptibly(created);
+        return created.join();
     }
 
     @Override

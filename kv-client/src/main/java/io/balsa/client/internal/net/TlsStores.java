@@ -21,6 +21,11 @@ public record TlsStores(
         @Nullable TrustManagerFactory authorities, @Nullable KeyManagerFactory keys) implements TlsSource {
     public static final TlsStores NONE = new TlsStores(null, null);
 
+    /** Avoids the generated {@code equals}, whose class JDK 17 caches, which keeps the class loader alive. */
+    public boolean isEmpty() {
+        return authorities == null && keys == null;
+    }
+
     public TlsStores withTrustStore(KeyStore store) {
         try {
             if (store.size() == 0) {
@@ -56,7 +61,7 @@ public record TlsStores(
 
     @Override
     public Object version() {
-        return this;
+        return "constant";
     }
 
     @Override

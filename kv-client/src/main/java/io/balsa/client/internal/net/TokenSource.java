@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +25,7 @@ public final class TokenSource {
     /** The token file, or null if the token is fixed. */
     private final @Nullable Path file;
     /** Performs the blocking file reads. Its thread exits when idle, so the executor needs no shutdown. */
-    private final ThreadPoolExecutor reader = new ThreadPoolExecutor(
-            1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("balsa-client-token"));
+    private final Executor reader;
 
     /** The current token, or empty for none. */
     private volatile String token;
@@ -43,7 +43,13 @@ public final class TokenSource {
     private TokenSource(String token, @Nullable Path file) {
         this.token = token;
         this.file = file;
-        reader.allowCoreThreadTimeOut(true);
+        // A thread factory in the constant NONE would retain the class loader of the first application.
+        this.reader = file == null ? Runnable::run : newReader();
+    }
+
+    private static Executor newReader() {
+        return new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("balsa-client-token"));
     }
 
     /** Creates a source with a fixed token. Throws IllegalArgumentException if it is not a valid header value. */

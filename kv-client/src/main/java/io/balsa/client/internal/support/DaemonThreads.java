@@ -6,8 +6,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/** Creates named daemon threads. */
+/**
+ * Creates named daemon threads. They get the context class loader of the thread that created the factory, rather than
+ * that of whichever thread happens to need one first.
+ */
 public final class DaemonThreads implements ThreadFactory {
     /** The size of a pool. Several threads keep one slow task from delaying the others. */
     private static final int POOL_THREADS = 4;
@@ -15,10 +19,21 @@ public final class DaemonThreads implements ThreadFactory {
     private static final int IDLE_SECONDS = 30;
 
     private final String name;
+    private final @Nullable ClassLoader loader;
     private final AtomicInteger count = new AtomicInteger();
 
     public DaemonThreads(String name) {
+        this(name, Thread.currentThread().getContextClassLoader());
+    }
+
+    private DaemonThreads(String name, @Nullable ClassLoader loader) {
         this.name = name;
+        this.loader = loader;
+    }
+
+    /** Returns a factory with the same class loader, and {@code suffix} appended to the name. */
+    public DaemonThreads named(String suffix) {
+        return new DaemonThreads(name + "-" + suffix, loader);
     }
 
     /** Returns a small pool whose threads start on demand and exit when idle. */
@@ -33,6 +48,7 @@ public final class DaemonThreads implements ThreadFactory {
     public Thread newThread(Runnable task) {
         Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
         thread.setDaemon(true);
+        thread.setContextClassLoader(loader);
         return thread;
     }
 }
