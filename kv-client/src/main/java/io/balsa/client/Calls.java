@@ -261,7 +261,9 @@ final class Calls implements AutoCloseable {
 
     private static void checkLeases(Call<?> call) {
         for (Lease lease : call.leases()) {
-            if (!lease.isAlive()) {
+            // A resigning leader may still write, because its lease holds the lock until its task has ended.
+            Lease backing = lease instanceof HeldLock held ? held.lease() : lease;
+            if (!backing.isAlive()) {
                 String why = call.operation().name() + ": not applied: " + lease;
                 throw lease instanceof Held
                         ? new FenceLostException(why, List.of(), null)

@@ -1,8 +1,8 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
-import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,27 +27,31 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The candidate resigns only after {@link Leadership#lead} has returned or thrown, and then rejoins at the end of
- * the queue. If leadership is lost, the task is interrupted and must stop promptly, or it may overlap with the next
- * leader. Closing the client also closes its elections. To replace a leader that hangs, add a {@link HealthCheck}.
+ * the queue. However the leadership ends, {@code held.isAlive()} returns false and the task is interrupted. It must
+ * stop promptly, or it may overlap with the next leader. Closing the client also closes its elections. To replace a
+ * leader that hangs, add a {@link HealthCheck}.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+    /** A shorter term is followed by the same pause as a failure, because each term costs the cluster two writes. */
+    private static final Duration TERM_MIN = Duration.ofMillis(100);
 
     private final DistributedLock lock;
     private final Leadership work;
     private final Thread thread;
     private final Lifecycle lifecycle;
     private final CampaignErrors errors;
+    /** Confined to the election thread. */
+    private boolean hasWarnedOfShortTerm;
 
     // Guarded by this.
     private boolean isClosed;
     private boolean isHealthy;
     private @Nullable String checkFailure;
     private @Nullable CompletableFuture<Held> acquisition;
-    private @Nullable Held held;
-    /** Whether the election thread is running {@link Leadership#lead} and may be interrupted. */
-    private boolean isRunningTask;
+    /** The lock while the election thread runs {@link Leadership#lead} and may be interrupted, otherwise null. */
+    private @Nullable HeldLock held;
 
     LeaderElection(DistributedLock lock, Leases leases, @Nullable HealthCheck check, Leadership work) {
         this.work = Objects.requireNonNull(work, "work is null");
@@ -144,7 +148,7 @@ public final class LeaderElection implements AutoCloseable {
             acquisition = next;
         }
         try {
-            lead(next.get());
+            lead((HeldLock) next.get());
         } catch (InterruptedException | CancellationException closedOrUnhealthy) {
             // The next iteration cancels the acquisition.
         } catch (ExecutionException failed) {
@@ -178,14 +182,14 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void lead(Held won) {
-        RenewingLease lease = ((HeldLock) won).lease();
+    private void lead(HeldLock won) {
+        RenewingLease lease = won.lease();
+        TimeLimit shortTerm = new TimeLimit(TERM_MIN);
         synchronized (this) {
             if (isClosed() || !isHealthy) {
                 return;
             }
             held = won;
-            isRunningTask = true;
         }
         Throwable failure = null;
         try {
@@ -198,14 +202,21 @@ public final class LeaderElection implements AutoCloseable {
         }
         lease.interruptOnLoss(null);
         synchronized (this) {
-            isRunningTask = false;
             held = null;
         }
         boolean unusedFlag = Thread.interrupted(); // Clear an interrupt meant for the finished task.
+        boolean wasShort = !shortTerm.isExpired();
         won.close();
         if (failure != null) {
             LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
             pause(); // Lets other candidates go first, and avoids flooding the log.
+        } else if (wasShort && !isClosed()) {
+            if (!hasWarnedOfShortTerm) {
+                hasWarnedOfShortTerm = true;
+                LOG.warning(lock + ": the leader's task returned immediately, which resigns; pausing before rejoining."
+                        + " To stay the leader, keep the task running while held.isAlive()");
+            }
+            pause();
         }
     }
 
@@ -310,8 +321,10 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. If this candidate is the leader, this method interrupts its task, waits for the task to
-     * finish, and then resigns. It does not wait if it is called from the task itself or from an interrupted thread.
+     * Leaves the election. If this candidate is the leader, {@code held.isAlive()} turns false and its task is
+     * interrupted. This method waits for the task to finish, and then resigns. Until then the lock is renewed, so the
+     * task's last fenced writes succeed. An interrupted thread does not wait, and a task that calls this method is
+     * neither interrupted nor awaited.
      */
     @Override
     public void close() {
@@ -320,7 +333,10 @@ public final class LeaderElection implements AutoCloseable {
             if (acquisition != null) {
                 acquisition.cancel(false);
             }
-            if (isRunningTask && Thread.currentThread() != thread) {
+            if (held != null) {
+                held.beginResigning();
+            }
+            if (held != null && Thread.currentThread() != thread) {
                 thread.interrupt();
             }
             notifyAll();

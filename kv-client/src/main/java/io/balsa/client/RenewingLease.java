@@ -115,7 +115,10 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         leases.ended(this);
     }
 
-    /** Sets the thread to interrupt when the lease is lost, or null for none. Interrupts it now if already lost. */
+    /**
+     * Sets the thread to interrupt when the lease is lost or another thread closes it, or null for none. Interrupts it
+     * now if the lease is already lost.
+     */
     synchronized void interruptOnLoss(@Nullable Thread thread) {
         worker = thread;
         if (isLost) {
@@ -372,6 +375,11 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             isClosed = true;
         }
         stopRenewing();
+        synchronized (this) {
+            if (worker != Thread.currentThread()) {
+                interruptWorker();
+            }
+        }
         if (!isGone()) {
             leases.releases().release(id, Duration.ofNanos(4 * quarterNanos), lock);
         }

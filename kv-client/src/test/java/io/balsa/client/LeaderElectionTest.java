@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work ends before leadership does, and a candidate that has led stands again. */
 @Timeout(60)
@@ -21,12 +24,15 @@ final class LeaderElectionTest {
     private final FakeLocks locks = new FakeLocks();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private FakeServer server;
+    private BalsaClient client;
     private DistributedLock lock;
 
     @BeforeEach
     void connect() throws Exception {
-        FakeServer server = new FakeServer(locks);
-        BalsaClient client = BalsaClient.connect(server.url());
+        server = new FakeServer(
+                request -> request.method().equals("PUT") ? FakeServer.Response.written(57) : locks.respond(request));
+        client = BalsaClient.connect(server.url());
         opened.add(client);
         opened.add(server);
         lock = client.lock("job").ttl(Duration.ofSeconds(3));
@@ -97,6 +103,65 @@ final class LeaderElectionTest {
         assertThat(next()).isEqualTo("failing leads");
         elect("other");
         assertThat(next()).isEqualTo("other leads");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"election closed", "client closed", "lock closed", "stepped down", "revoked"})
+    void everyEndOfATermIsSignalledByIsAliveAndAnInterrupt(String end) throws Exception {
+        CompletableFuture<Held> term = new CompletableFuture<>();
+        LeaderElection election = lock.elect(held -> {
+            term.complete(held);
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException expected) {
+                events.add("alive: " + held.isAlive() + ", remaining: " + held.remaining());
+            }
+        });
+        Held held = term.get();
+        switch (end) {
+            case "election closed" -> election.close();
+            case "client closed" -> client.close();
+            case "lock closed" -> held.close();
+            case "stepped down" -> election.stepDown("test");
+            default -> locks.revoke(held.fence());
+        }
+        assertThat(next()).isEqualTo("alive: false, remaining: PT0S");
+    }
+
+    @Test
+    void closedLeaderKeepsRenewingAndWritingUntilItsTaskEnds() throws Exception {
+        LeaderElection election = lock.elect(held -> {
+            events.add("leads");
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                long before = renewals();
+                Await.until(() -> renewals() > before + 1);
+                client.put("checkpoint", "v", CallOption.fence(held));
+                events.add("alive: " + held.isAlive() + ", lost: " + held.lost().isDone());
+            }
+        });
+        assertThat(next()).isEqualTo("leads");
+        election.close();
+        assertThat(events).containsExactly("alive: false, lost: false");
+    }
+
+    private long renewals() {
+        return server.requests().stream()
+                .filter(request -> request.target().contains("keepalive"))
+                .count();
+    }
+
+    @Test
+    void taskThatReturnsImmediatelyIsSlowedDownWithOneWarning() throws Exception {
+        BlockingQueue<Long> starts = new LinkedBlockingQueue<>();
+        try (Warnings warnings = new Warnings(LeaderElection.class)) {
+            opened.add(0, lock.elect(held -> starts.add(System.nanoTime())));
+            long first = starts.take();
+            starts.take();
+            assertThat(Duration.ofNanos(starts.take() - first)).isGreaterThan(Duration.ofMillis(900));
+            assertThat(warnings.containing("returned immediately")).isOne();
+        }
     }
 
     @Test

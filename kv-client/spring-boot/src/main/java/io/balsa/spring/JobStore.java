@@ -166,9 +166,8 @@ final class JobStore {
     void finish(JobRecord.Outcome outcome, Held held) {
         record = record.finish(outcome, clock.instant(), job.lastSuccess());
         unsaved = true;
-        if (held.isAlive()) {
-            boolean unused = write(record, held); // synchronize retries.
-        }
+        // Also after the term has ended: a leader that shuts down still holds the lock.
+        boolean unused = write(record, held); // synchronize retries.
     }
 
     private boolean write(JobRecord next, Held held) {
@@ -191,7 +190,9 @@ final class JobStore {
                 }
             }
         } catch (BalsaException failure) {
-            writeFailure = failed(failure, "write");
+            if (held.isAlive()) {
+                writeFailure = failed(failure, "write");
+            }
             return false;
         }
     }
