@@ -88,15 +88,15 @@ public final class CachedPrefix implements AutoCloseable {
         return cached.ready;
     }
 
-    private void fail(String code, String why) {
-        ready.completeExceptionally(new NotAppliedException(code, "cached: failed: " + why, List.of(), null));
+    private boolean fail(String code, String why) {
+        return ready.completeExceptionally(new NotAppliedException(code, "cached: failed: " + why, List.of(), null));
     }
 
     /**
      * Applies watch events to the cache. A new listing becomes visible only when it is complete. The fields are
      * accessed only from listener calls.
      */
-    private final class Updater implements WatchListener {
+    private final class Updater implements WatchSession.TlsListener {
         /** The listing that is being loaded, or null while changes are applied directly to {@link #entries}. */
         private @Nullable NavigableMap<Key, KeyValue> next = new TreeMap<>();
 
@@ -147,9 +147,15 @@ public final class CachedPrefix implements AutoCloseable {
         }
 
         @Override
+        public boolean tlsFailed(String reason) {
+            return fail("tls_failed", reason);
+        }
+
+        @Override
         public void refused(NotAppliedException reason) {
             if (!ready.completeExceptionally(reason)) {
-                WatchListener.super.refused(reason); // The cache goes stale, which staleFor() reports.
+                // The cache goes stale, which staleFor() reports.
+                WatchSession.TlsListener.super.refused(reason);
             }
         }
 

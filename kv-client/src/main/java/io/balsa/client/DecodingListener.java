@@ -9,10 +9,10 @@ import java.util.List;
  */
 final class DecodingListener<T> implements WatchListener {
     /**
-     * A listener that ignores changes. It exists so that {@link TypedListener} can call the default implementation of
-     * {@link WatchListener#refused}, which logs a warning.
+     * A listener that ignores changes. It exists so that {@link TypedListener} can call the default implementations of
+     * {@link WatchListener}, which log warnings.
      */
-    static final WatchListener REFUSED = changes -> {};
+    static final WatchListener DEFAULTS = changes -> {};
 
     private final Codec<T> codec;
     private final TypedListener<T> listener;

@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.routing.Attempts;
@@ -37,6 +38,7 @@ final class Download {
     private final Lifecycle lifecycle;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> tried = new HashSet<>();
+    private final Set<Endpoint> tlsFailed = new HashSet<>();
     private final Backoff backoff = new Backoff();
     private final long beginNanos = System.nanoTime();
 
@@ -95,10 +97,16 @@ final class Download {
                     attempts.add(next, why);
                     throw callFailure().failure("cut_off", "interrupted after " + written + " bytes: " + why, broken);
                 }
+                if (TransportException.of(broken.getCause()).isPermanent()) {
+                    tlsFailed.add(next);
+                }
             } finally {
                 stream.close();
             }
             attempts.add(next, OneLine.of(why));
+            if (endpoints.choose(false, tlsFailed) == null) {
+                throw callFailure().failure("tls_failed", why, null);
+            }
         }
         throw callFailure().failure("unavailable", why, null);
     }

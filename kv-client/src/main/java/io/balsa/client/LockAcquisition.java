@@ -155,6 +155,10 @@ final class LockAcquisition {
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure == null) {
                 onEntryCreated(lockResponse);
+            } else if (kind == LeaseLoss.Kind.LOCK
+                    && lastError.isEmpty()
+                    && RecipeFailures.isMisconfiguration(failure)) {
+                fail(failure);
             } else {
                 failed(failure, this::requestEntry);
             }

@@ -20,6 +20,14 @@ final class RecipeFailures {
     }
 
     /**
+     * Returns whether a failure of a wait's first request shows that the client is misconfigured. Later in the wait,
+     * the same failure is transient, because certificates may be in rotation.
+     */
+    static boolean isMisconfiguration(Throwable failure) {
+        return code(failure).equals("tls_failed");
+    }
+
+    /**
      * Returns whether the waiter must create a new lease, because its old one is gone or cannot be identified, for
      * example after a long outage or a restore.
      */

@@ -32,11 +32,14 @@ public interface TypedListener<T> {
     }
 
     /**
-     * Called when changes may have been missed. See {@link WatchListener#reset}.
+     * Called when changes may have been missed; see {@link WatchListener#reset}. The default implementation logs a
+     * warning.
      *
      * @param revision the last revision that was completely delivered, or 0 if none was
      */
-    default void reset(long revision) {}
+    default void reset(long revision) {
+        DecodingListener.DEFAULTS.reset(revision);
+    }
 
     /**
      * Called when the watch is up to date. See {@link WatchListener#progress}.
@@ -58,6 +61,6 @@ public interface TypedListener<T> {
      * @param reason the cause, such as an {@link UnauthenticatedException} or {@link ForbiddenException}
      */
     default void refused(NotAppliedException reason) {
-        DecodingListener.REFUSED.refused(reason);
+        DecodingListener.DEFAULTS.refused(reason);
     }
 }

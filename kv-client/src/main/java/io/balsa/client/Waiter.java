@@ -30,6 +30,7 @@ final class Waiter implements AutoCloseable {
     private final AtomicBoolean hasChanged = new AtomicBoolean();
     private volatile @Nullable NotAppliedException denial;
     private @Nullable Watch watch;
+    private long requests;
 
     Waiter(Calls calls, String name, Duration wait) {
         this.calls = calls;
@@ -71,10 +72,12 @@ final class Waiter implements AutoCloseable {
         Backoff backoff = RecipeFailures.backoff();
         while (true) {
             lifecycle.check(name);
+            requests++;
             try {
                 return get(request.get());
             } catch (BalsaException failure) {
-                if (!RecipeFailures.isTransient(failure)) {
+                if (!RecipeFailures.isTransient(failure)
+                        || (requests == 1 && RecipeFailures.isMisconfiguration(failure))) {
                     throw failure;
                 }
                 if (limit.isExpired()) {
@@ -172,6 +175,11 @@ final class Waiter implements AutoCloseable {
          */
         @Override
         public void progress(long revision) {
+            signal();
+        }
+
+        @Override
+        public void reset(long revision) {
             signal();
         }
 

@@ -22,14 +22,20 @@ public interface WatchListener {
     /**
      * Called when changes may have been missed, because the history was compacted or the store was restored. Discard
      * any cached state. With {@link Watched#initial}, all existing keys are delivered next. Otherwise only new changes
-     * follow, so read the keys again in this method.
+     * follow, so read the keys again in this method. The default implementation logs a warning.
      *
      * <p>This method is also called before the first change if {@link BalsaClient#watch} returned before a server had
      * started the watch.
      *
      * @param revision the last revision that was completely delivered, or 0 if none was
      */
-    default void reset(long revision) {}
+    default void reset(long revision) {
+        Logger.getLogger(BalsaClient.class.getName())
+                .warning("a watch may have missed changes "
+                        + (revision == 0 ? "while it was starting" : "after revision " + revision)
+                        + "; override the listener's reset method to discard its state,"
+                        + " and reload the keys there or with Watched.initial()");
+    }
 
     /**
      * Called when the watch has caught up, and then at least every 20 seconds while nothing changes. To resume later,

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.LineSplitter;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,14 @@ final class WatchSession implements Watch {
 
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
+    /** A listener that can report a TLS failure to its caller. */
+    interface TlsListener extends WatchListener {
+        /** Called when TLS has failed with every server. Returns false if no caller is waiting. */
+        boolean tlsFailed(String reason);
+    }
+
     private final Watched what;
+    private final @Nullable TlsListener tlsListener;
     private final RetryingListener listener;
     private final WatchCursor cursor;
     private final Watches watches;
@@ -57,6 +66,9 @@ final class WatchSession implements Watch {
     private boolean hasStartingPoint;
 
     private final Set<Endpoint> tried = new HashSet<>();
+    /** The servers with which TLS has failed since the last event. */
+    private final Set<Endpoint> tlsFailed = new HashSet<>();
+
     private Backoff backoff = new Backoff(PAUSE_NANOS_MAX);
     private String lastFailure = "";
     private long nextMoveNanos = System.nanoTime();
@@ -78,6 +90,7 @@ final class WatchSession implements Watch {
     WatchSession(
             Watched what, WatchListener listener, Watches watches, Runnable ended, CompletableFuture<Boolean> started) {
         this.what = what;
+        this.tlsListener = listener instanceof TlsListener reporting ? reporting : null;
         this.listener = new RetryingListener(what, listener);
         this.cursor = new WatchCursor(what, this.listener);
         this.watches = watches;
@@ -150,6 +163,7 @@ final class WatchSession implements Watch {
     private void onRead(HttpTransport.Stream from, HttpTransport.@Nullable Part part, @Nullable Throwable failure) {
         try {
             if (part == null) {
+                reportIfTlsFailed(TransportException.of(failure));
                 throw new IOException(failure == null ? "cancelled" : failure.getMessage());
             }
             if (part.status() == 200) {
@@ -173,6 +187,20 @@ final class WatchSession implements Watch {
         readNext(from);
     }
 
+    /** Reports, once per outage, that TLS has failed with every server. The watch keeps reconnecting. */
+    private void reportIfTlsFailed(TransportException failure) {
+        if (failure.isPermanent()
+                && currentEndpoint != null
+                && tlsFailed.add(currentEndpoint)
+                && watches.endpoints.choose(false, tlsFailed) == null) {
+            String why = currentEndpoint + ": " + OneLine.of(String.valueOf(failure.getMessage()));
+            if (tlsListener == null || !tlsListener.tlsFailed(why)) {
+                Logger.getLogger(BalsaClient.class.getName())
+                        .warning("the " + this + " cannot connect (tls_failed); retrying: " + why);
+            }
+        }
+    }
+
     private void event(byte[] line) throws IOException {
         WatchEvent event = WatchEvent.read(line);
         if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
@@ -186,6 +214,7 @@ final class WatchSession implements Watch {
         hasReceivedEvent = true;
         hasReceivedEventThisRound = true;
         isDisconnected = false;
+        tlsFailed.clear();
         hasTriedNewToken = false;
         if (event.isServerSlow()
                 && currentEndpoint != null

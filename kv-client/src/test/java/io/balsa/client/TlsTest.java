@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
+import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -104,6 +106,32 @@ final class TlsTest {
                     .isEqualTo("tls_failed");
             assertThatThrownBy(() -> client.get("k")).hasMessageContaining(reason);
             assertThat(server.requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void caWithTheSameNameButAnotherKeyFailsEveryKindOfCall(@TempDir Path other) throws Exception {
+        Duration wait = Duration.ofSeconds(20);
+        try (FakeServer server = new FakeServer(TlsTest::found, tls("server"));
+                BalsaClient client = withoutTrust(server.url())
+                        .trust(new TestCertificates(other).pem("ca"))
+                        .build();
+                Warnings warnings = new Warnings(BalsaClient.class)) {
+            List<Callable<?>> calls = List.of(
+                    () -> client.put("k", "v"),
+                    () -> client.cached("k"),
+                    () -> client.backup(OutputStream.nullOutputStream()),
+                    () -> client.lock("k").acquire(wait),
+                    () -> client.semaphore("k", 1).acquire(wait));
+            for (Callable<?> call : calls) {
+                assertThatThrownBy(call::call)
+                        .hasMessageContaining("a CA in")
+                        .isInstanceOfSatisfying(
+                                NotAppliedException.class,
+                                failure -> assertThat(failure.code()).isEqualTo("tls_failed"));
+            }
+            client.watch(Watched.key("k"), changes -> {});
+            assertThat(warnings.containing("tls_failed")).isOne();
         }
     }
 

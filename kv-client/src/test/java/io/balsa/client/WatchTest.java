@@ -328,6 +328,17 @@ final class WatchTest {
         onTimer.expect("reset 0", "progress 57");
     }
 
+    @Test
+    void unhandledResetLogsAWarning() {
+        WatchListener plain = changes -> {};
+        TypedListener<String> typed = (revision, changes) -> {};
+        try (Warnings warnings = new Warnings(BalsaClient.class)) {
+            plain.reset(57);
+            typed.reset(57);
+            assertThat(warnings.containing("missed changes after revision 57")).isEqualTo(2);
+        }
+    }
+
     private FakeStream startingAfter(CountDownLatch mayStart) throws Exception {
         return server((target, out) -> {
             mayStart.await();

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -72,6 +73,11 @@ final class TlsException extends IOException {
         }
         if (cause instanceof CertificateNotYetValidException) {
             return "the server's certificate is not valid yet (" + message + ")";
+        }
+        // For example, a trusted CA has the issuer's name but another key, as the CA of another Balsa cluster does.
+        if (cause instanceof CertPathValidatorException) {
+            return "the server's certificate cannot be verified with a CA in " + source.trusted() + " (" + message
+                    + ")";
         }
         if (cause instanceof CertPathBuilderException) {
             return "the server's certificate is not signed by a CA in " + source.trusted();
