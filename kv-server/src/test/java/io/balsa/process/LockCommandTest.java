@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -228,6 +231,40 @@ final class LockCommandTest {
         await().atMost(LATE_MAX).until(() -> hung.stream().noneMatch(ProcessHandle::isAlive));
         signal("TERM", balsa.pid());
         assertThat(exit(balsa)).isEqualTo(143);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void checkPassesDespiteBackgroundProcessesAndLeavesNone() throws Exception {
+        String check = "cd '" + directory + "'; head -c 200000 /dev/zero >&2; sleep 120 & echo $! >>background;"
+                + " [ -e daemon ] || (setsid sh -c 'echo $$ >daemon; exec sleep 120' &);"
+                + " until [ -s daemon ]; do sleep 0.1; done;"
+                + " [ -e hang ] || exit 0; (timeout 120 sleep 120 & echo $! >>orphan); sleep 120";
+        balsa(
+                "elect",
+                "background",
+                "--ttl=10m",
+                "--check=" + check,
+                "--check-interval=50ms",
+                "--check-failures=1",
+                "--",
+                "sh",
+                "-c",
+                "echo serving; exec sleep 300");
+        awaitOutput("serving");
+        await().atMost(LATE_MAX).until(() -> firstProcessIn("background").isEmpty());
+        assertThat(firstProcessIn("daemon")).isPresent();
+
+        Files.createFile(directory.resolve("hang"));
+        awaitOutput("it timed out");
+        await().atMost(LATE_MAX)
+                .until(() -> firstProcessIn("orphan").isEmpty()
+                        && firstProcessIn("daemon").isEmpty());
+    }
+
+    private Optional<ProcessHandle> firstProcessIn(String file) throws IOException {
+        return ProcessHandle.of(
+                Long.parseLong(Files.readAllLines(directory.resolve(file)).get(0)));
     }
 
     @Test

@@ -1,24 +1,30 @@
 package io.balsa.cli.supervisor;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A shell command that runs repeatedly alongside the supervised job. One thread runs it, and any thread may close it. */
 public final class CheckCommand implements AutoCloseable {
     /**
-     * Prints the command's exit code and the start of its error output. {@link Process#exitValue} cannot be used: it
-     * returns 0 if the {@link Supervisor}, which reaps all children, has reaped the shell first.
+     * Prints the command's exit code. {@link Process#exitValue} cannot be used: it returns 0 if the {@link Supervisor},
+     * which reaps all children, has reaped the shell first.
      */
     private static final String SCRIPT = """
-            errors=$("$0" -c "$1" 2>&1 >/dev/null </dev/null)
-            printf '%s%.200s' "$?" "${errors:+: $errors}"
+            "$0" -c "$1" >/dev/null </dev/null
+            printf %s "$?"
             """;
 
+    private static final int ERROR_BYTES_MAX = 200;
+    private static final long POLL_MILLIS = 10;
+
     private final String command;
+    private final CheckProcesses orphans = new CheckProcesses();
 
     // Guarded by this.
     private @Nullable Process running;
@@ -29,30 +35,45 @@ public final class CheckCommand implements AutoCloseable {
     }
 
     /**
-     * Runs the command with these additional environment variables. An interrupt kills it and its descendants.
+     * Runs the command with these additional environment variables. Its background processes are killed when it
+     * exits, except daemons. An interrupt kills all its processes.
      *
      * @throws IOException unless the command exits with 0
      */
     public void run(Map<String, String> variables) throws IOException, InterruptedException {
         Process shell = start(variables);
-        try (InputStream output = shell.getInputStream()) {
-            shell.waitFor();
-            String result = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
-            if (!result.equals("0") && !result.startsWith("0:")) {
-                throw new IOException(result.isEmpty() ? "it was killed" : "exit code " + result);
+        try (InputStream output = shell.getInputStream();
+                InputStream errors = shell.getErrorStream()) {
+            String reason = awaitExit(shell, errors);
+            String code = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
+            if (!code.equals("0")) {
+                throw new IOException((code.isEmpty() ? "it was killed" : "exit code " + code)
+                        + (reason.isEmpty() ? "" : ": " + reason));
             }
         } finally {
             kill();
         }
     }
 
+    /** Returns the start of the error output. Does not wait for its end, because a background process may keep it open. */
+    private static String awaitExit(Process shell, InputStream errors) throws IOException, InterruptedException {
+        ByteArrayOutputStream start = new ByteArrayOutputStream();
+        boolean hasExited;
+        do {
+            hasExited = shell.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            byte[] more = errors.readNBytes(errors.available());
+            start.write(more, 0, Math.min(more.length, ERROR_BYTES_MAX - start.size()));
+        } while (!hasExited);
+        return start.toString(StandardCharsets.UTF_8).strip();
+    }
+
     private synchronized Process start(Map<String, String> variables) throws IOException {
         if (isClosed) {
             throw new IOException("balsa is exiting");
         }
-        ProcessBuilder builder = new ProcessBuilder(Posix.SHELL, "-c", SCRIPT, Posix.SHELL, command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        ProcessBuilder builder = new ProcessBuilder(Posix.SHELL, "-c", SCRIPT, Posix.SHELL, command);
         new Environment(variables).applyTo(builder.environment());
+        orphans.mark(builder.environment());
         running = builder.start();
         return running;
     }
@@ -62,6 +83,9 @@ public final class CheckCommand implements AutoCloseable {
             List<ProcessHandle> descendants = running.descendants().toList();
             running.destroyForcibly();
             descendants.forEach(ProcessHandle::destroyForcibly);
+            orphans.kill(true);
+        } else {
+            orphans.kill(false);
         }
     }
 
