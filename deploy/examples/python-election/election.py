@@ -125,7 +125,8 @@ class Term:
 
     def is_alive(self):
         """Returns False once the lease is lost. The work then has a third of the TTL to stop."""
-        if self._remaining() <= 0:
+        if self._remaining() <= 0 and not self._ended.is_set():
+            log.warning("lost the lease: it was not renewed in time")
             self._ended.set()
         return not self._ended.is_set()
 

@@ -971,7 +971,17 @@ public final class BalsaClient implements AutoCloseable {
      * timer thread. The watch then starts in the background and begins with {@code reset(0)}.
      *
      * <pre>{@code
-     * Watch watch = client.watch(Watched.prefix("app/"), changes -> System.out.println(changes));
+     * Watch watch = client.watch(Watched.prefix("app/").initial(), new WatchListener() {
+     *     public void changed(Changes changes) {
+     *         for (Change change : changes.changes()) {
+     *             settings.compute(change.key(), (key, old) -> change.now().orElse(null));
+     *         }
+     *     }
+     *
+     *     public void reset(long revision) {
+     *         settings.clear(); // Changes were missed. All existing keys follow.
+     *     }
+     * });
      * }</pre>
      *
      * @param what the keys to watch, and the starting point

@@ -10,8 +10,12 @@ import java.util.concurrent.Callable;
  * lives. This class is immutable and thread-safe.
  *
  * <pre>{@code
- * HealthCheck check = HealthCheck.of(() -> database.isValid(1));
- * client.elect("scheduler", "10.0.0.7:8080", check, held -> work(held));
+ * HealthCheck check = HealthCheck.of(() -> {
+ *     try (Connection connection = dataSource.getConnection()) {
+ *         return connection.isValid(1);
+ *     }
+ * });
+ * LeaderElection election = client.elect("scheduler", "10.0.0.7:8080", check, held -> work(held));
  * }</pre>
  *
  * <p>The candidate joins the election once the probe has passed. After several consecutive failures, a waiting

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  *
  * RevisionView now = client.history().pin();
  * now.list(ListQuery.prefix("app/")).forEach(this::load);
- * client.watch(Watched.prefix("app/").from(now.revision() + 1), this::update);
  * }</pre>
+ *
+ * <p>To follow later changes, {@linkplain BalsaClient#watch watch} from {@code now.revision() + 1}.
  *
  * <p>A view holds no resources and does not prevent compaction. Reads fail with the code {@code history_off} unless
  * {@link History} is on, and with {@code future_revision} if the cluster has not reached the revision.

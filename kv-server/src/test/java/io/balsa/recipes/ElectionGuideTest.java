@@ -7,11 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.DistributedLock;
-import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
-import io.balsa.client.LeaderElection;
-import io.balsa.client.Leadership;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.testkit.LocalNode;
@@ -26,8 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -158,15 +153,16 @@ final class ElectionGuideTest {
     }
 
     private static Process python(String value) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        PYTHON.toString(),
-                        "-I",
-                        "-S",
-                        "../deploy/examples/python-election/election.py",
-                        "scheduler",
-                        value)
+        return python(value, "-I", "election.py", "scheduler", value);
+    }
+
+    private static Process python(String log, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(PYTHON.toString(), "-E", "-S"));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(Path.of("../deploy/examples/python-election").toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(value).toFile());
+                .redirectOutput(directory.resolve(log).toFile());
         builder.environment().put("BALSA_ENDPOINTS", String.join(",", urls()));
         builder.environment().put("BALSA_TOKEN_FILE", directory.resolve("token").toString());
         Process program = builder.start();
@@ -228,23 +224,17 @@ final class ElectionGuideTest {
     }
 
     @Test
-    void standbyLeadsOnlyWhileThePreferredCandidateIsAbsentOrUnhealthy() {
-        Duration interval = Duration.ofMillis(50);
-        Leadership work = held -> new CountDownLatch(1).await();
-        AtomicBoolean isHealthy = new AtomicBoolean(true);
-        DistributedLock preferred = client.lock("report/preferred");
-        HealthCheck healthy = HealthCheck.of(isHealthy::get).interval(interval);
-        HealthCheck needed = HealthCheck.of(() -> preferred.holder().isEmpty()).interval(interval);
-        try (LeaderElection standby = client.elect("report", "standby", needed, work)) {
-            await().until(standby::isLeader);
-            try (LeaderElection marker = preferred.elect(healthy, work);
-                    LeaderElection favorite = client.elect("report", "favorite", healthy, work)) {
-                await().until(() -> marker.isLeader() && favorite.isLeader());
-                isHealthy.set(false);
-                await().until(standby::isLeader);
-                isHealthy.set(true);
-                await().until(favorite::isLeader);
-            }
-        }
+    void pythonLeaderLogsALeaseThatRanOutDuringAPause() throws Exception {
+        assumeTrue(Files.isExecutable(PYTHON), "needs python3");
+        String script = """
+                import sys, election
+                def work(term):
+                    resumed = election.now() + election.TTL
+                    election.now = lambda: resumed
+                    sys.exit(term.is_alive())
+                election.elect(election.Cluster(), "paused", "", work)
+                """;
+        assertThat(python("paused", "-B", "-c", script).waitFor()).isZero();
+        assertThat(directory.resolve("paused")).content().contains("lost the lease: it was not renewed in time");
     }
 }

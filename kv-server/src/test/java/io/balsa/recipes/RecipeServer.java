@@ -63,6 +63,10 @@ final class RecipeServer implements AutoCloseable {
         node.start("--data-dir=" + data, cluster, "--preset=standard");
     }
 
+    void stop() {
+        node.stop();
+    }
+
     void backUpAndRestore() throws Exception {
         Path backup = data.resolveSibling("backup");
         try (BalsaClient operator = operator();

@@ -1,0 +1,152 @@
+package io.balsa.recipes;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
+import io.balsa.client.CallOption;
+import io.balsa.client.Change;
+import io.balsa.client.Changes;
+import io.balsa.client.DistributedLock;
+import io.balsa.client.HealthCheck;
+import io.balsa.client.Held;
+import io.balsa.client.Key;
+import io.balsa.client.KeyValue;
+import io.balsa.client.LeaderElection;
+import io.balsa.client.PutResult;
+import io.balsa.client.Watch;
+import io.balsa.client.WatchListener;
+import io.balsa.client.Watched;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+
+/** An application made of the documentation's examples. Each is marked with the files that must contain it. */
+final class ManualExamples {
+    /** The fencing token with which a job last ran. */
+    final AtomicLong lastFence = new AtomicLong();
+    /** Increases when the database stops or starts. It is running while the number is even. */
+    final AtomicInteger databaseEpoch = new AtomicInteger();
+
+    private final BalsaClient client;
+    private final DataSource dataSource = fake(DataSource.class, this::connect);
+
+    ManualExamples(BalsaClient client) {
+        this.client = client;
+    }
+
+    LeaderElection leaderLoop() {
+        // Example in java.md LeaderElection.java
+        LeaderElection election = client.elect("scheduler", "10.0.0.7:8080", held -> {
+            while (held.isAlive()) {
+                runDueJobs(held);
+            }
+        });
+        // End
+        return election;
+    }
+
+    LeaderElection healthCheck() {
+        // Example in leader-election.md HealthCheck.java
+        HealthCheck check = HealthCheck.of(() -> {
+            try (Connection connection = dataSource.getConnection()) {
+                return connection.isValid(1);
+            }
+        });
+        LeaderElection election = client.elect("scheduler", "10.0.0.7:8080", check, held -> work(held));
+        // End
+        return election;
+    }
+
+    void preferredCandidate(String address, boolean isPreferred) {
+        // Example in leader-election.md
+        DistributedLock preferred = client.lock("scheduler/preferred");
+        HealthCheck check = HealthCheck.of(
+                () -> isHealthy() && (isPreferred || preferred.holder().isEmpty()));
+        if (isPreferred) {
+            preferred.elect(check, held -> Thread.sleep(Long.MAX_VALUE));
+        }
+        client.elect("scheduler", address, check, held -> work(held));
+        // End
+    }
+
+    Watch watch(Map<Key, KeyValue> settings) {
+        // Example in java.md BalsaClient.java
+        Watch watch = client.watch(Watched.prefix("app/").initial(), new WatchListener() {
+            @Override
+            public void changed(Changes changes) {
+                for (Change change : changes.changes()) {
+                    settings.compute(change.key(), (key, old) -> change.now().orElse(null));
+                }
+            }
+
+            @Override
+            public void reset(long revision) {
+                settings.clear(); // Changes were missed. All existing keys follow.
+            }
+        });
+        // End
+        return watch;
+    }
+
+    Supplier<String> cache() {
+        // Example in java.md
+        CachedPrefix config = client.cached("app/");
+        Supplier<String> color =
+                () -> config.get("app/color").map(KeyValue::valueText).orElse("gray");
+        // End
+        return color;
+    }
+
+    void bulkWrite(Map<String, String> entries) {
+        // Example in java.md
+        Queue<CompletableFuture<PutResult>> pending = new ArrayDeque<>();
+        entries.forEach((key, value) -> {
+            if (pending.size() == 1_000) {
+                pending.remove().join(); // throws if that write failed
+            }
+            pending.add(client.putAsync(key, value, CallOption.exactlyOnce()));
+        });
+        pending.forEach(CompletableFuture::join);
+        // End
+    }
+
+    /** Ignores interrupts, as many jobs do. */
+    private void runDueJobs(Held held) {
+        boolean unused = Thread.interrupted();
+        lastFence.set(held.fence());
+        LockSupport.parkNanos(10_000_000);
+    }
+
+    private void work(Held held) throws InterruptedException {
+        lastFence.set(held.fence());
+        new CountDownLatch(1).await();
+    }
+
+    private boolean isHealthy() {
+        return databaseEpoch.get() % 2 == 0;
+    }
+
+    /** Opens a connection that, like a real one, stays invalid after the database has restarted. */
+    private Connection connect() throws SQLException {
+        int opened = databaseEpoch.get();
+        if (!isHealthy()) {
+            throw new SQLException("connection refused");
+        }
+        return fake(Connection.class, () -> databaseEpoch.get() == opened);
+    }
+
+    private static <T> T fake(Class<T> type, Callable<?> everyMethod) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> everyMethod.call()));
+    }
+}
