@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallInfo;
+import io.balsa.client.CallObserver;
 import io.balsa.client.CallOption;
+import io.balsa.client.ClientObserver;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.Txn;
@@ -32,10 +35,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.tools.ToolProvider;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -44,6 +51,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -311,6 +319,60 @@ class LocksIT {
         assertThat(inOtherThread(
                         () -> lock.tryLock(1, TimeUnit.MINUTES) ? lock.held().fence() : 0))
                 .isGreaterThan(fence);
+    }
+
+    @Test
+    void shedLockWorksDespiteInterruptsAndABusyCallbackExecutor() {
+        Thread caller = Thread.currentThread();
+        AtomicInteger attempts = new AtomicInteger();
+        CompletableFuture<Boolean> retried = new CompletableFuture<>();
+        CallObserver interrupting = new CallObserver() {
+            @Override
+            public void attempted(String server, @Nullable String problem) {
+                if (attempts.incrementAndGet() == 1) {
+                    caller.interrupt();
+                    retried.join();
+                }
+            }
+        };
+        ClientObserver observer = new ClientObserver() {
+            @Override
+            public CallObserver called(CallInfo call) {
+                if (attempts.get() > 0) {
+                    retried.complete(true);
+                }
+                return interrupting;
+            }
+        };
+        try (BalsaClient busy = BalsaClient.builder()
+                .endpoints(cluster.urls())
+                .callbackExecutor(neverRun -> {})
+                .deadline(Duration.ofSeconds(30))
+                .observer(observer)
+                .build()) {
+            provider = new BalsaLockProvider(busy, prefix);
+            lock(HOUR, Duration.ZERO).orElseThrow().unlock();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(client.get(prefix + "job")).isEmpty();
+    }
+
+    @Test
+    void lockWhoseWaitThrowsLeavesTheQueue() throws Exception {
+        // This pool cannot replace a blocked thread, so waiting for a future throws.
+        ForkJoinPool full = new ForkJoinPool(
+                1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1, 1, null, 1, TimeUnit.MINUTES);
+        BalsaLock lock = registry.obtain("a");
+        lock.lock();
+        try {
+            assertThatThrownBy(CompletableFuture.runAsync(lock::lock, full)::get)
+                    .hasCauseInstanceOf(RejectedExecutionException.class);
+        } finally {
+            full.shutdown();
+            lock.unlock();
+        }
+        assertThat(lock.tryLock(30, TimeUnit.SECONDS)).isTrue();
+        lock.unlock();
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class BalsaLock implements Lock {
 
     @Override
     public void lock() {
-        boolean unused = enter(() -> Optional.of(Calls.uninterruptibly(lock.acquireAsync(FOREVER))));
+        boolean unused = enter(() -> Optional.of(Calls.awaitLock(lock.acquireAsync(FOREVER))));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.balsa.spring.lock;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnCondition;
-import io.balsa.client.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +60,9 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     private Optional<Long> create(Owner owner, LockKey key) {
         try {
             return key.create();
-        } catch (UnknownOutcomeException unknown) {
+        } catch (NotAppliedException certain) {
+            throw certain;
+        } catch (RuntimeException unknown) {
             releases.retry(owner.lock(), key::undoCreate, unknown);
             throw unknown;
         }

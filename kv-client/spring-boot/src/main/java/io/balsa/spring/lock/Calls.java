@@ -1,6 +1,9 @@
 package io.balsa.spring.lock;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.Held;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.UnknownOutcomeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -21,11 +24,35 @@ final class Calls {
         }
     }
 
-    static <T> T uninterruptibly(CompletableFuture<T> call) {
+    /** Makes a blocking call that is safe to retry, and retries it after an interrupt. */
+    static <T> T uninterruptibly(Supplier<T> call) {
         try {
-            return call.join();
+            return withInterruptCleared(call);
+        } catch (BalsaException first) {
+            if (!first.code().equals("interrupted")) {
+                throw first;
+            }
+            try {
+                return uninterruptibly(call);
+            } catch (NotAppliedException retry) {
+                // Only a failed condition shows that the interrupted attempt was not applied either.
+                throw first instanceof UnknownOutcomeException && !retry.code().equals("precondition_failed")
+                        ? first
+                        : retry;
+            }
+        }
+    }
+
+    /** Waits for a lock despite interrupts, and leaves the queue if the wait fails. */
+    static Held awaitLock(CompletableFuture<Held> acquisition) {
+        try {
+            return acquisition.join();
         } catch (CompletionException wrapped) {
             throw wrapped.getCause() instanceof BalsaException failure ? failure : wrapped;
+        } catch (RuntimeException | Error waitFailed) {
+            acquisition.cancel(false);
+            var unused = acquisition.thenAccept(Held::close);
+            throw waitFailed;
         }
     }
 }

@@ -35,7 +35,7 @@ final class LockKey {
     Optional<Long> create() {
         try {
             modRevision = Calls.uninterruptibly(
-                            client.createAsync(key, value, ttl(initialTtl), CallOption.idempotencyKey(id)))
+                            () -> client.create(key, value, ttl(initialTtl), CallOption.idempotencyKey(id)))
                     .modRevision();
             return Optional.of(modRevision);
         } catch (PreconditionFailedException held) {
@@ -56,13 +56,13 @@ final class LockKey {
     boolean expireAfter(Duration time) {
         while (true) {
             try {
-                modRevision = Calls.uninterruptibly(
-                                client.compareAndSetAsync(key, value, modRevision, ttl(time), CallOption.exactlyOnce()))
+                modRevision = Calls.uninterruptibly(() ->
+                                client.compareAndSet(key, value, modRevision, ttl(time), CallOption.exactlyOnce()))
                         .modRevision();
                 return true;
             } catch (PreconditionFailedException changed) {
                 Optional<KeyValue> stored =
-                        Calls.uninterruptibly(client.getAsync(key, CallOption.consistency(Consistency.LINEARIZABLE)));
+                        Calls.uninterruptibly(() -> client.get(key, CallOption.consistency(Consistency.LINEARIZABLE)));
                 if (stored.isEmpty() || !stored.get().valueText().equals(value)) {
                     return false;
                 }
@@ -74,7 +74,7 @@ final class LockKey {
     /** Deletes the key, unless it belongs to another acquisition. */
     void delete() {
         Txn delete = Txn.when(Txn.value(key, value)).then(Txn.delete(key));
-        var unused = Calls.uninterruptibly(client.commitAsync(delete, CallOption.exactlyOnce()));
+        var unused = Calls.uninterruptibly(() -> client.commit(delete, CallOption.exactlyOnce()));
     }
 
     private static CallOption ttl(Duration time) {

@@ -3,14 +3,12 @@ package io.balsa.spring.lock;
 import io.balsa.client.BalsaException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Retries the releases of ShedLock locks until they succeed or the client is closed. A release must be idempotent and
@@ -21,12 +19,20 @@ final class Releases {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Map<Runnable, String> pendingKeys = new ConcurrentHashMap<>();
-    private final Executor background =
-            new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Releases::newThread);
+    private final ScheduledThreadPoolExecutor background;
 
-    private static Thread newThread(Runnable task) {
+    Releases() {
+        // Not CompletableFuture's shared timer, whose thread would keep the application's class loader forever.
+        ClassLoader application = Thread.currentThread().getContextClassLoader();
+        background = new ScheduledThreadPoolExecutor(1, task -> newThread(task, application));
+        background.setKeepAliveTime(5, TimeUnit.SECONDS);
+        background.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread newThread(Runnable task, @Nullable ClassLoader loader) {
         Thread thread = new Thread(task, "balsa-shedlock-release");
         thread.setDaemon(true);
+        thread.setContextClassLoader(loader);
         return thread;
     }
 
@@ -34,13 +40,13 @@ final class Releases {
     void run(String key, Runnable release) {
         try {
             release.run();
-        } catch (BalsaException failure) {
+        } catch (RuntimeException failure) {
             retry(key, release, failure);
         }
     }
 
     /** Runs a release in the background, and warns of the failure that made this necessary. */
-    void retry(String key, Runnable release, BalsaException cause) {
+    void retry(String key, Runnable release, RuntimeException cause) {
         LOG.warn("The ShedLock lock '" + key + "' may be held without a running task. Its release is retried while this"
                 + " instance runs; after that, delete the key or wait for lockAtMostFor. Cause: " + cause.getMessage());
         pendingKeys.put(release, key);
@@ -48,8 +54,8 @@ final class Releases {
     }
 
     void runAfter(Duration delay, String key, Runnable release) {
-        CompletableFuture.delayedExecutor(TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS, background)
-                .execute(() -> attempt(key, release));
+        var unused = background.schedule(
+                () -> attempt(key, release), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     }
 
     private void attempt(String key, Runnable release) {
