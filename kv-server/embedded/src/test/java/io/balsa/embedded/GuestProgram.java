@@ -8,9 +8,12 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -39,6 +42,7 @@ final class GuestProgram {
             Path data = Path.of(arguments[1]);
             switch (arguments[0]) {
                 case "cycles" -> cycles(data, Integer.parseInt(arguments[2]));
+                case "redeploy" -> redeploy(data);
                 case "disk" -> diskFailure(data);
                 case "refused" ->
                     assertThatThrownBy(node(data)::start)
@@ -91,6 +95,45 @@ final class GuestProgram {
         assertThat(logged)
                 .contains("INFO io.balsa.Server n1 has shut down")
                 .allMatch(line -> !line.startsWith("SEVERE"));
+    }
+
+    /** An application that uses Balsa from an application server's shared class path. */
+    public static final class Deployed {
+        private Deployed() {}
+
+        public static long run(Path data) {
+            try (BalsaNode node = BalsaNode.builder()
+                    .dataDir(data)
+                    .http("127.0.0.1:0")
+                    .client(client -> client.deadline(Duration.ofMinutes(1)))
+                    .start()) {
+                node.ready().join();
+                return node.client().counter("starts").add(1);
+            }
+        }
+    }
+
+    private static void redeploy(Path data) throws Exception {
+        WeakReference<ClassLoader> loader = deploy(data);
+        await().pollInSameThread().atMost(TIMEOUT).until(() -> {
+            System.gc();
+            return loader.refersTo(null);
+        });
+    }
+
+    private static WeakReference<ClassLoader> deploy(Path data) throws Exception {
+        ClassLoader shared = GuestProgram.class.getClassLoader();
+        URL[] path = {GuestProgram.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (var application = new URLClassLoader(path, shared) {
+            final Class<?> main = findClass(Deployed.class.getName());
+        }) {
+            Thread.currentThread().setContextClassLoader(application);
+            assertThat(application.main.getMethod("run", Path.class).invoke(null, data))
+                    .isEqualTo(1L);
+            return new WeakReference<>(application);
+        } finally {
+            Thread.currentThread().setContextClassLoader(shared);
+        }
     }
 
     private static void cycle(Path data, int number) {

@@ -44,6 +44,12 @@ final class HostProcessIsolationIT {
     }
 
     @Test
+    @Tag("slow")
+    void aClosedNodeDoesNotRetainTheApplicationsClassLoader(@TempDir Path directory) throws Exception {
+        assertThat(Programs.run(guest(directory, "redeploy"), directory)).contains("passed");
+    }
+
+    @Test
     void anErrorNamesTheMissingJvmOption(@TempDir Path directory) throws Exception {
         Map<String, String> remedies =
                 new HashMap<>(Map.of("--limit-modules=java.se,jdk.management", "--add-modules=jdk.unsupported"));
