@@ -76,6 +76,9 @@ final class Watches implements AutoCloseable {
             started.complete(false);
         } catch (ExecutionException | TimeoutException late) {
             started.complete(false);
+        } catch (RuntimeException | Error waitFailed) {
+            watch.close();
+            throw waitFailed;
         }
         return watch;
     }
@@ -127,13 +130,9 @@ final class Watches implements AutoCloseable {
         }
     }
 
-    /** Schedules a task and returns an action that cancels it. */
-    Runnable schedule(Duration time, Runnable late) {
-        return timer.arm(time, late);
-    }
-
-    void runLater(long nanos, Runnable task) {
-        timer.arm(Duration.ofNanos(nanos), () -> run(task));
+    /** Schedules a task, which may run application code, and returns an action that cancels it. */
+    Runnable schedule(Duration time, Runnable task) {
+        return timer.arm(time, () -> run(task));
     }
 
     @Override

@@ -320,12 +320,23 @@ final class WatchTest {
         RecordingListener onTimer = new RecordingListener();
         CompletableFuture<Watch> first = client.getAsync("k").thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
-        client.calls.watches().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
+        client.calls.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
         attached.countDown();
         CompletableFuture.allOf(first, second).get();
         mayStart.countDown();
         heard.expect("reset 0", "progress 57");
         onTimer.expect("reset 0", "progress 57");
+    }
+
+    @Test
+    void unhandledResetLogsAWarning() {
+        WatchListener plain = changes -> {};
+        TypedListener<String> typed = (revision, changes) -> {};
+        try (Warnings warnings = new Warnings(BalsaClient.class)) {
+            plain.reset(57);
+            typed.reset(57);
+            assertThat(warnings.containing("missed changes after revision 57")).isEqualTo(2);
+        }
     }
 
     private FakeStream startingAfter(CountDownLatch mayStart) throws Exception {
