@@ -89,6 +89,7 @@ final class Leader extends RaftRole {
         for (Progress progress : peers.values()) {
             progress.tick(raft.log().lastIndex());
         }
+        peers.replaceAll((peer, progress) -> restartIfIndispensable(progress));
         if (hasLostMajority()) {
             raft.becomeFollower(raft.currentTerm(), null, Transition.Trigger.NO_MAJORITY_CONTACT);
             return;
@@ -309,16 +310,40 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * Stops counting a follower that has lost entries, and tells it to rejoin with a new data directory. Sending the
-     * entries again would not be safe: it may also have forgotten a vote, and could meanwhile elect a server without them.
+     * Stops counting a follower that has lost entries, and tells it to rejoin with a new data directory if the other
+     * voters can do without it. That is safer than sending the entries again, because it may also have forgotten a vote.
      */
     private void reportLogLoss(NodeId follower, Progress progress) {
         progress.matchIndex = 0;
         progress.probing = true;
         comparisons.forget(follower);
+        if (majorityReached(1, other -> canStandIn(other, progress) ? 1 : 0) == 0) {
+            return;
+        }
+        progress.logLoss.isReported = true;
         Member member = Objects.requireNonNull(raft.membership().member(follower));
         raft.sendAfterWrite(
                 follower, new Message.LogLost(raft.currentTerm(), progress.logLoss.lostIndex(), member.directoryId()));
+    }
+
+    private boolean canStandIn(Progress other, Progress damaged) {
+        return other.ticksSinceContact < raft.config().electionTicksMin()
+                && damaged.logLoss.isCoveredBy(other, raft.commitIndex());
+    }
+
+    /**
+     * Replicates to a follower from scratch if it has lost entries, and no majority without it has responded for half an
+     * election timeout. Without its vote, no leader could be elected to add it again. Left as it is, it could help
+     * elect a leader that lacks the entries.
+     */
+    private Progress restartIfIndispensable(Progress progress) {
+        if (!progress.logLoss.isConfirmed()
+                || progress.logLoss.isReported
+                || progress.ticksSinceContact < raft.config().electionTicksMin() / 2) {
+            return progress;
+        }
+        snapshots.end(progress);
+        return new Progress(raft.config(), raft.log().lastIndex() + 1);
     }
 
     @Override

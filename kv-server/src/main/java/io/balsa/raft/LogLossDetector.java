@@ -12,6 +12,9 @@ final class LogLossDetector {
     private long confirmingRound;
     private boolean isConfirmed;
 
+    /** Whether the follower has been told to give up its store. */
+    boolean isReported;
+
     /**
      * Checks a response from the data directory in the membership.
      *
@@ -34,11 +37,19 @@ final class LogLossDetector {
 
     /** A follower that has the entry at {@code index} accepts requests up to it, and hints at no earlier entry. */
     private static boolean lacks(Message.AppendEntriesReply rejection, long index) {
-        return rejection.rejectedIndex() > 0 && rejection.hint().index() < index;
+        return rejection.rejectedIndex() > 0
+                && (rejection.rejectedIndex() <= index || rejection.hint().index() < index);
     }
 
     boolean awaitsRoundAfter(long round) {
         return suspectedIndex > 0 && round < confirmingRound;
+    }
+
+    /** Returns whether another follower has shown, after this loss was suspected, that it has the lost committed entries. */
+    boolean isCoveredBy(Progress other, long commitIndex) {
+        return other.logLoss.suspectedIndex == 0
+                && other.ackedRound >= confirmingRound
+                && other.matchIndex >= Math.min(suspectedIndex, commitIndex);
     }
 
     boolean isConfirmed() {

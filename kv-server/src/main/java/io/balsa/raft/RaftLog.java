@@ -136,7 +136,11 @@ final class RaftLog {
                 continue;
             }
             if (entry.index() <= lastIndex()) {
-                Check.that(entry.index() > commitIndex, "%s conflicts with a committed entry", entry.id());
+                Check.that(
+                        entry.index() > commitIndex,
+                        "%s conflicts with a committed entry. If another server was started from an older copy of its files,"
+                                + " this one has writes that the cluster has lost: keep its data directory, which balsa recover can use",
+                        entry.id());
                 truncateFrom(entry.index());
             }
             append(entry);

@@ -58,6 +58,48 @@ final class LogLossTest {
     }
 
     @Test
+    void followersThatTheMajorityNeedsGetTheirEntriesAgain() {
+        TestCluster cluster = elected(3);
+        acknowledgeAndLose(cluster);
+        cluster.server(2).disk.loseLastEntry();
+        cluster.restart(2);
+
+        assertRepairedInPlace(cluster, 2, 3);
+    }
+
+    @Test
+    void followerKeepsItsStoreIfTheOtherOneHasJustCrashed() {
+        TestCluster cluster = elected(3);
+        acknowledgeAndLose(cluster);
+        cluster.crash(2);
+
+        assertRepairedInPlace(cluster, 3);
+    }
+
+    private static void assertRepairedInPlace(TestCluster cluster, int... followers) {
+        cluster.run(ELECTIONS);
+        for (int follower : followers) {
+            assertThat(cluster.raft(follower).lostIndex()).isZero();
+            assertThat(cluster.raft(follower).lastLog()).isEqualTo(new EntryId(2, 1));
+        }
+        assertThat(cluster.leaders()).containsExactly(1);
+    }
+
+    @Test
+    void lossIsDetectedIfTheOlderCopyEndsInUncommittedEntries() {
+        TestCluster cluster = new TestCluster(3);
+        List.of(1, 2, 3).forEach(id -> cluster.setHistory(id, 1, 1));
+        cluster.elect(1);
+        cluster.run(HEARTBEATS);
+
+        cluster.setHistory(3, 1, 1, 1, 1, 1);
+        cluster.restart(3);
+        cluster.run(HEARTBEATS);
+
+        assertThat(cluster.raft(3).lostIndex()).isEqualTo(2);
+    }
+
+    @Test
     void lostAcknowledgementCommitsNothing() {
         TestCluster cluster = elected(5);
         cluster.propose(1, "x");
