@@ -55,7 +55,11 @@ public interface Storage extends StoredLog {
      */
     default void finishInstall(EntryId installed) {
         if (installed.index() > lastCompacted().index()) {
-            reset(installed);
+            // No snapshot is installed over a log that has its last entry. Such a state was copied from another server,
+            // and a reset would discard acknowledged entries.
+            if (installed.index() > last().index() || termAt(installed.index()) != installed.term()) {
+                reset(installed);
+            }
         }
     }
 }

@@ -132,6 +132,16 @@ public interface StorageContract {
     }
 
     @Test
+    default void snapshotFromAnotherServerDiscardsOnlyAConflictingLog() {
+        Storage storage = reopen();
+        storage.write(null, List.of(entry(1, 1, "a"), entry(2, 1, "b")));
+        storage.finishInstall(new EntryId(1, 1));
+        assertThat(storage.last()).isEqualTo(new EntryId(2, 1));
+        storage.finishInstall(new EntryId(1, 2));
+        assertThat(storage.last()).isEqualTo(new EntryId(1, 2));
+    }
+
+    @Test
     default void writeThatLeavesAnIndexGapIsRejected() {
         Storage storage = reopen();
         storage.write(null, List.of(entry(1, 1, "a")));
