@@ -27,6 +27,9 @@ final class RevisionOptions {
      */
     private static final long FIRST_REVISION_MAX = 8_000_000_000_000_000L;
 
+    /** How far the first revision may always exceed the data's, so that data beyond that limit can be restored too. */
+    private static final long HEADROOM = 1_000_000_000_000L;
+
     /**
      * The smallest revision with 15 digits. {@code --short-revisions} stays below it, because etcd clients that use
      * Lua's cjson library print only 14 digits.
@@ -72,7 +75,7 @@ final class RevisionOptions {
      */
     long firstRevision(long stored, Instant written, Instant now) {
         long clock = clock(now);
-        long max = keepsShort ? FIRST_SHORT_REVISION_MAX : FIRST_REVISION_MAX;
+        long max = keepsShort ? FIRST_SHORT_REVISION_MAX : Math.max(FIRST_REVISION_MAX, stored + HEADROOM);
         if (keepsShort && stored >= max) {
             throw usage(
                     "--short-revisions: the data is already at revision " + stored + ", and revisions cannot decrease."

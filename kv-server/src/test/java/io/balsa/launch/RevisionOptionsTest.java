@@ -46,6 +46,12 @@ final class RevisionOptionsTest {
     }
 
     @Test
+    void dataBeyondTheHighestFirstRevisionCanBeRestored() {
+        assertThat(options("--min-revision=8000001000000000").firstRevision(8_000_000_000_000_001L, NOW, NOW))
+                .isEqualTo(8_000_001_000_000_000L);
+    }
+
+    @Test
     void revisionsBeyondDoublePrecisionAreRejected() {
         assertThatThrownBy(() -> options("--min-revision=" + (1L << 53)).firstRevision(7, NOW, NOW))
                 .hasMessageContaining("must be between");

@@ -26,6 +26,7 @@ import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import io.balsa.text.Durations;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /** {@code /v1/history}: shows, enables, disables and compacts history, and advances the revision. */
 public final class HistoryService implements Service {
@@ -133,9 +134,12 @@ public final class HistoryService implements Service {
         if (revision == null) {
             throw json.bad();
         }
-        if (revision < 0 || revision > HistoryCommand.Advance.REVISION_MAX) {
-            throw new Refused(Problem.badRequest(
-                    "'revision' must be from 0 to " + HistoryCommand.Advance.REVISION_MAX + ", not " + revision));
+        // A restore continues from the clock, so a higher revision would be issued twice.
+        long max = Math.min(
+                HistoryCommand.Advance.REVISION_MAX, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+        if (revision < 0 || revision > max) {
+            throw new Refused(Problem.badRequest("'revision' must be from 0 to " + max
+                    + ", the current Unix time in microseconds, not " + revision));
         }
         return new HistoryCommand.Advance(revision);
     }

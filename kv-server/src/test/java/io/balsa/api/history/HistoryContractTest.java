@@ -352,7 +352,12 @@ class HistoryContractTest {
         server.put("/v1/history", OFF);
         assertThat(advance(before + 200).json().path("enabled").asBoolean()).isFalse();
         assertThat(put("advanced", "newer")).isEqualTo(before + 201);
-        for (Object invalid : List.of(-1, "null", "\"now\"", HistoryCommand.Advance.REVISION_MAX + 1)) {
+        for (Object invalid : List.of(
+                -1,
+                "null",
+                "\"now\"",
+                HistoryCommand.Advance.REVISION_MAX,
+                (System.currentTimeMillis() + 3_600_000) * 1_000)) {
             assertThat(advance(invalid).status()).as("%s", invalid).isEqualTo(400);
         }
     }
