@@ -1914,6 +1914,9 @@ paths:
         fast as the client reads it. A complete backup ends with four zero bytes, which `balsa backup` verifies. Use
         `balsa restore` to create a new cluster from a backup. The request requires the `backup` or `operate` cluster permission
         and is recorded in the audit log.
+
+        Without a leader, a server whose files were deleted returns the data that it has, unless it reaches a server with newer data.
+        The backup's first line then has `"lastResort":true`, and acknowledged writes may be missing.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -3350,7 +3353,7 @@ components:
       additionalProperties: false
       required: [revision]
       properties:
-        revision: {description: At most 8 × 10¹⁵., type: integer, format: int64, minimum: 0}
+        revision: {description: At most the current Unix time in microseconds., type: integer, format: int64, minimum: 0}
     WatchAnswer:
       type: object
       additionalProperties: false

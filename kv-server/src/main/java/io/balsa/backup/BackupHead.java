@@ -14,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The header of a backup: its first line, in JSON.
@@ -23,8 +24,9 @@ import java.util.Map;
  * @param time the time of the backup, on the clock of the server that produced it
  * @param dataVersion the command version that the data requires. Each has its own format number, so that a release
  *     rejects a backup whose records it would misread or stop maintaining
+ * @param isLastResort whether the server had lost its files and had no leader, so that acknowledged writes may be missing
  */
-public record BackupHead(String cluster, long index, Instant time, int dataVersion) {
+public record BackupHead(String cluster, long index, Instant time, int dataVersion, boolean isLastResort) {
     /** The data version of each format, starting with format 1. */
     private static final List<Integer> DATA_VERSIONS = List.of(5, 6, 7, 8);
 
@@ -32,7 +34,18 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
     private static final JsonFactory JSON = new JsonFactory();
 
     public BackupHead(String cluster, long index, Instant time) {
-        this(cluster, index, time, DATA_VERSIONS.get(0));
+        this(cluster, index, time, DATA_VERSIONS.get(0), false);
+    }
+
+    /** Returns the warning for the user of a last-resort backup. */
+    public Optional<String> warning() {
+        return isLastResort
+                ? Optional.of(
+                        "Warning: this is a last-resort backup from a server without a leader. It ends at log entry "
+                                + index
+                                + ", and may lack acknowledged writes. Keep all other backups and data directories."
+                                + " A dry run of 'balsa recover' shows whether a directory is newer.")
+                : Optional.empty();
     }
 
     /** Returns the encoded header, including its trailing newline. */
@@ -45,6 +58,9 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
             json.writeStringField("cluster", cluster);
             json.writeNumberField("index", index);
             json.writeStringField("time", time.truncatedTo(ChronoUnit.SECONDS).toString());
+            if (isLastResort) {
+                json.writeBooleanField("lastResort", true);
+            }
             json.writeEndObject();
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
@@ -84,11 +100,16 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
                 throw new IOException("unsupported backup format " + format + " (expected 1 to " + DATA_VERSIONS.size()
                         + "); use the Balsa version that created it, or a newer one");
             }
+            long index = Long.parseLong(fields.getOrDefault("index", ""));
+            if (index < 1) {
+                throw new IOException("the backup is empty: its server had applied no log entry");
+            }
             return new BackupHead(
                     fields.getOrDefault("cluster", ""),
-                    Long.parseLong(fields.getOrDefault("index", "")),
+                    index,
                     Instant.parse(fields.getOrDefault("time", "")),
-                    DATA_VERSIONS.get(Integer.parseInt(format) - 1));
+                    DATA_VERSIONS.get(Integer.parseInt(format) - 1),
+                    "true".equals(fields.get("lastResort")));
         } catch (NumberFormatException
                 | DateTimeParseException
                 | com.fasterxml.jackson.core.JacksonException malformed) {

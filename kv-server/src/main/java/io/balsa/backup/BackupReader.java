@@ -63,6 +63,13 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
+    /** Reads only the header of a backup file. */
+    public static BackupHead headOf(Path file) throws IOException {
+        try (BackupReader reader = open(file)) {
+            return reader.head;
+        }
+    }
+
     public BackupHead head() {
         return head;
     }

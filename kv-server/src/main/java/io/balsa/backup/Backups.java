@@ -5,8 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the state for a backup. */
 public interface Backups {
-    /** Makes a checkpoint of everything applied so far start within 5 seconds. Does not block. */
-    void requestCheckpoint();
+    /**
+     * Makes a checkpoint of everything applied so far start within 5 seconds. Does not block.
+     *
+     * @return the index that the checkpoint will cover. Unlike the node's status, it is never behind a completed read
+     */
+    long requestCheckpoint();
 
     /** Opens the state at its last checkpoint, or returns null if another backup is in progress. Blocks. */
     @Nullable

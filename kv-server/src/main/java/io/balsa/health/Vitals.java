@@ -10,7 +10,7 @@ import java.util.List;
  * @param leaderContactMillis the time since the last message from a leader, or 0 on the leader
  * @param offeredPriority the leader priority that currently applies, which may be lower than the configured one
  * @param reachable the IDs of the servers that have responded to this one in the last few seconds
- * @param mayHoldLastCopy whether this server has lost its files, and none of those can give a newer backup
+ * @param mayHoldLastCopy whether this server has lost its files, and none of those has a leader or newer data
  */
 public record Vitals(
         Speed speed,

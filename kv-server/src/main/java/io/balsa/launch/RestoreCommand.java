@@ -108,6 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     out.println(source.name() + " is valid: " + backup.check() + " records of cluster "
                             + backup.head().cluster() + ", as of "
                             + backup.head().time());
+                    backup.head().warning().ifPresent(spec.commandLine().getErr()::println);
                 }
                 return 0;
             }
@@ -135,6 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Optional<String> advice;
         try (BackupReader backup = source.open(streams)) {
             BackupHead head = backup.head();
+            head.warning().ifPresent(spec.commandLine().getErr()::println);
             cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
             Access access;
             try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {

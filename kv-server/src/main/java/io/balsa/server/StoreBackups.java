@@ -15,8 +15,8 @@ final class StoreBackups implements Backups {
     }
 
     @Override
-    public void requestCheckpoint() {
-        store.requestCheckpoint();
+    public long requestCheckpoint() {
+        return store.requestCheckpoint();
     }
 
     @Override

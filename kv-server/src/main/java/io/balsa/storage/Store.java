@@ -278,8 +278,8 @@ public final class Store implements AutoCloseable {
     }
 
     /** See {@link LmdbState#requestCheckpoint}. Thread-safe. */
-    public void requestCheckpoint() {
-        state.requestCheckpoint();
+    public long requestCheckpoint() {
+        return state.requestCheckpoint();
     }
 
     /** Blocks until everything applied is durable. For offline tools. */

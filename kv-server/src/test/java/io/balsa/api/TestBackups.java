@@ -13,8 +13,9 @@ final class TestBackups implements Backups {
     private boolean requested;
 
     @Override
-    public synchronized void requestCheckpoint() {
+    public synchronized long requestCheckpoint() {
         requested = true;
+        return 0;
     }
 
     @Override

@@ -69,7 +69,9 @@ public class HttpBenchmark {
     private @Nullable Metrics metrics;
     private static final Backups NO_BACKUPS = new Backups() {
         @Override
-        public void requestCheckpoint() {}
+        public long requestCheckpoint() {
+            return 0;
+        }
 
         @Override
         public @Nullable Reading open() {

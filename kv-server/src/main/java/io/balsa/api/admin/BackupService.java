@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code /v1/snapshot}: streams a full backup from any server. The backup includes every write acknowledged before the
  * request: it performs a linearizable read, then waits for a checkpoint that covers that read. The exception is a
- * server whose files were deleted: if no leader is left, it gives what it has.
+ * server whose files were deleted: if no leader is left, it gives what it has, marked as a last resort.
  */
 public final class BackupService implements Service {
     /** How long a backup waits for a checkpoint. A server with a healthy disk makes one within 5 s. */
@@ -65,11 +65,12 @@ public final class BackupService implements Service {
     private void begin(Exchange exchange, Routes routes) {
         exchange.delegate();
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
+        boolean isLastResort = responses.mayHoldLastCopy();
         // Check the permission again: authentication may have been turned on since the request was admitted.
         gateway.node(exchange)
                 .read(
                         new Query.CheckPermission(Role.ClusterPermission.BACKUP),
-                        responses.mayHoldLastCopy() ? Consistency.STALE : Consistency.LINEARIZABLE,
+                        isLastResort ? Consistency.STALE : Consistency.LINEARIZABLE,
                         CommonParameters.timeoutMillis(exchange.parameters()),
                         exchange.then(result -> {
                             if (result instanceof ReadResult.Refused refused) {
@@ -77,34 +78,27 @@ public final class BackupService implements Service {
                             } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
                                 responses.denied(exchange, denied.authenticated());
                             } else {
-                                // The node's status is updated once per tick, so wait until its applied index reflects
-                                // the read.
-                                routes.after(POLL_MILLIS, () -> checkpoint(exchange, routes, deadline));
+                                await(exchange, routes, backups.requestCheckpoint(), deadline, isLastResort);
                             }
                         }));
     }
 
-    private void checkpoint(Exchange exchange, Routes routes, long deadline) {
-        long index = responses.node.status().state().appliedIndex();
-        backups.requestCheckpoint();
-        await(exchange, routes, index, deadline);
-    }
-
-    private void await(Exchange exchange, Routes routes, long index, long deadline) {
+    private void await(Exchange exchange, Routes routes, long index, long deadline, boolean isLastResort) {
         NodeStatus status = responses.node.status();
         if (status.state().snapshotIndex() >= index) {
-            exchange.runBlocking(() -> new Opened(backups.open()), opened -> send(exchange, opened.reading()));
+            exchange.runBlocking(
+                    () -> new Opened(backups.open()), opened -> send(exchange, opened.reading(), isLastResort));
         } else if (System.nanoTime() - deadline > 0) {
             exchange.response().send(Problems.notDurable());
         } else {
-            routes.after(POLL_MILLIS, () -> await(exchange, routes, index, deadline));
+            routes.after(POLL_MILLIS, () -> await(exchange, routes, index, deadline, isLastResort));
         }
     }
 
     /** Carries a nullable result from a worker thread. */
     private record Opened(Backups.@Nullable Reading reading) {}
 
-    private void send(Exchange exchange, Backups.@Nullable Reading reading) {
+    private void send(Exchange exchange, Backups.@Nullable Reading reading, boolean isLastResort) {
         if (reading == null) {
             exchange.response().send(Problem.busy("another backup is already in progress on this server", 1, 2));
             return;
@@ -113,28 +107,31 @@ public final class BackupService implements Service {
         // The store ends a stalled backup, and logs why. A rate limiter may pause for longer than other responses
         // allow.
         exchange.response().mayStall();
-        exchange.response().stream(200, Headers.OCTETS, new BackupSource(exchange, reading));
+        exchange.response().stream(200, Headers.OCTETS, new BackupSource(exchange, reading, isLastResort));
     }
 
     /** Streams one backup, reading one chunk at a time while the client keeps up. Owned by the event loop. */
     private final class BackupSource implements ResponseStream.Source {
         private final Exchange exchange;
         private final Backups.Reading reading;
+        private final boolean isLastResort;
         private boolean started;
         private boolean readInFlight;
         private boolean isClosed;
 
-        BackupSource(Exchange exchange, Backups.Reading reading) {
+        BackupSource(Exchange exchange, Backups.Reading reading, boolean isLastResort) {
             this.exchange = exchange;
             this.reading = reading;
+            this.isLastResort = isLastResort;
         }
 
         @Override
         public void proceed(ResponseStream stream) {
             if (!started) {
                 started = true;
-                stream.write(
-                        new BackupHead(clusterId.get(), reading.index(), Instant.now(), reading.dataVersion()).line());
+                stream.write(new BackupHead(
+                                clusterId.get(), reading.index(), Instant.now(), reading.dataVersion(), isLastResort)
+                        .line());
             }
             if (!readInFlight) {
                 readInFlight = true;
@@ -160,7 +157,9 @@ public final class BackupService implements Service {
             } else if (chunk == null) {
                 stream.write(END.duplicate());
                 stream.end();
-                meters.backedUp(Instant.now());
+                if (!isLastResort) {
+                    meters.backedUp(Instant.now());
+                }
             } else {
                 stream.write(ByteBuffer.allocate(Integer.BYTES)
                         .putInt(chunk.remaining())

@@ -217,7 +217,7 @@ public final class Problems {
     static Problem dataMissing() {
         return retryable(
                 NO_LEADER,
-                "this server's data files were deleted or moved; use another server, or take a backup before you stop it",
+                "this server's data files were deleted or moved; use another server, and run balsa doctor before you stop this one",
                 null);
     }
 

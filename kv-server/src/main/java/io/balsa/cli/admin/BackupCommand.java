@@ -26,7 +26,7 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true,
         description = {
             "Back up a running cluster to a file.",
-            "The backup contains every write acknowledged before it started. The"
+            "The backup contains every write acknowledged before it started, unless the command warns that it is a last resort. The"
                     + " file gets its final name only after it has been verified.",
             "If FILE is a directory, the backup is created there with a timestamp in its name."
         },
@@ -91,23 +91,32 @@ public final class BackupCommand extends ClientCommand {
         if (output.isStandardOutput() && standard.isTerminal()) {
             throw new IllegalArgumentException("a backup is binary; redirect standard output to a file or a pipe");
         }
-        VerifiedBackup written = output.write(
-                standard.out(),
-                (out, part) -> part == null
-                        ? VerifiedBackup.toStream(client, new Progress(out))
-                        : VerifiedBackup.toFile(client, new Progress(out), part));
+        VerifiedBackup written = output.write(standard.out(), (out, part) -> {
+            if (part == null) {
+                return VerifiedBackup.toStream(client, new Progress(out));
+            }
+            VerifiedBackup verified = VerifiedBackup.toFile(client, new Progress(out), part);
+            if (verified.head().isLastResort() && Files.exists(file)) {
+                throw new IOException(
+                        displayName + " was not overwritten, because the server has only a last-resort backup,"
+                                + " which may be older; choose another file name");
+            }
+            return verified;
+        });
+        written.head().warning().ifPresent(line().getErr()::println);
         String summary = output.name() + ": wrote and verified " + written.bytes() + " bytes";
         if (!output.isFile()) {
             line().getErr().println(summary);
             return ExitCodes.OK;
         }
-        int deleted = cleanup.run();
+        int deleted = written.head().isLastResort() ? 0 : cleanup.run();
         String older = deleted == 0 ? "" : "; older backups deleted: " + deleted;
         print(summary + older, json -> {
             json.writeStringField("file", displayName);
             json.writeNumberField("bytes", written.bytes());
             json.writeNumberField("records", written.records());
             json.writeNumberField("deleted", deleted);
+            json.writeBooleanField("lastResort", written.head().isLastResort());
         });
         return ExitCodes.OK;
     }

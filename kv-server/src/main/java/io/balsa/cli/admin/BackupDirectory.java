@@ -1,5 +1,6 @@
 package io.balsa.cli.admin;
 
+import io.balsa.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,8 @@ public final class BackupDirectory {
     /** Returns the creation time of the newest complete backup, or empty if there is none. */
     public Optional<Instant> newest() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString())
+            return files.filter(file -> !isLastResort(file))
+                    .map(file -> file.getFileName().toString())
                     .filter(name -> BACKUP_FILE.matcher(name).matches() && !name.endsWith(".part"))
                     .max(Comparator.naturalOrder())
                     .map(name -> NAME.parse(name, Instant::from));
@@ -44,7 +46,8 @@ public final class BackupDirectory {
     }
 
     /**
-     * Deletes backups that are older than the last {@code count} complete ones. Unrelated files are kept.
+     * Deletes backups that are older than the last {@code count} complete ones. Unrelated files and last-resort
+     * backups are kept, and do not count.
      *
      * @param newest the backup just written, which is kept even if its timestamp is not the latest
      * @return the number of complete backups deleted
@@ -55,6 +58,7 @@ public final class BackupDirectory {
             files.filter(file -> !file.equals(newest))
                     .filter(file ->
                             BACKUP_FILE.matcher(file.getFileName().toString()).matches())
+                    .filter(file -> !isLastResort(file))
                     .forEach(older::add);
         }
         older.sort(Collections.reverseOrder());
@@ -70,5 +74,13 @@ public final class BackupDirectory {
             }
         }
         return deleted;
+    }
+
+    private static boolean isLastResort(Path file) {
+        try {
+            return Files.isRegularFile(file) && BackupReader.headOf(file).isLastResort();
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 }

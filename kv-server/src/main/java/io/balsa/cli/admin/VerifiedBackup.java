@@ -1,5 +1,6 @@
 package io.balsa.cli.admin;
 
+import io.balsa.backup.BackupHead;
 import io.balsa.backup.BackupReader;
 import io.balsa.client.BalsaClient;
 import java.io.IOException;
@@ -12,14 +13,16 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** The size of a backup that was downloaded and found intact. */
-record VerifiedBackup(long bytes, long records) {
+/** The size and header of a backup that was downloaded and found intact. */
+record VerifiedBackup(long bytes, long records, BackupHead head) {
+    private record Checked(long records, BackupHead head) {}
+
     /** Downloads a backup, and then verifies the file behind {@code out}. */
     static VerifiedBackup toFile(BalsaClient client, OutputStream out, Path file)
             throws IOException, InterruptedException {
         long bytes = client.backup(out);
         try {
-            return new VerifiedBackup(bytes, BackupReader.check(file));
+            return new VerifiedBackup(bytes, BackupReader.check(file), BackupReader.headOf(file));
         } catch (IOException corrupt) {
             throw unusable(corrupt);
         }
@@ -28,23 +31,25 @@ record VerifiedBackup(long bytes, long records) {
     /** Downloads a backup while another thread verifies a copy of the stream, in constant memory. */
     static VerifiedBackup toStream(BalsaClient client, OutputStream out) throws IOException, InterruptedException {
         Pipe pipe = Pipe.open();
-        FutureTask<Long> records = new FutureTask<>(() -> check(pipe.source()));
-        new Thread(records, "backup-check").start();
+        FutureTask<Checked> checked = new FutureTask<>(() -> check(pipe.source()));
+        new Thread(checked, "backup-check").start();
         long bytes;
         try (OutputStream copy = Channels.newOutputStream(pipe.sink())) {
             bytes = client.backup(new Tee(out, copy));
         }
         try {
-            return new VerifiedBackup(bytes, records.get());
+            return new VerifiedBackup(
+                    bytes, checked.get().records(), checked.get().head());
         } catch (ExecutionException corrupt) {
             throw unusable(Objects.requireNonNull(corrupt.getCause()));
         }
     }
 
-    private static long check(Pipe.SourceChannel source) throws IOException {
+    private static Checked check(Pipe.SourceChannel source) throws IOException {
         try (InputStream in = Channels.newInputStream(source)) {
             try {
-                return new BackupReader(in).check();
+                BackupReader reader = new BackupReader(in);
+                return new Checked(reader.check(), reader.head());
             } catch (IOException corrupt) {
                 in.transferTo(OutputStream.nullOutputStream()); // Otherwise a broken pipe would hide the cause.
                 throw corrupt;

@@ -52,19 +52,12 @@ public final class SnapshotService implements Service {
     public void register(Handlers handlers) {
         handlers.unary(Methods.SNAPSHOT, (request, call) -> {
             long deadline = System.nanoTime() + WAIT_NANOS_MAX;
-            // The permission check makes a linearizable read. The node's status is updated only once per tick, so wait
-            // briefly until its applied index reflects that read.
+            // The permission check is a linearizable read.
             node.require(
                     call,
                     Role.ClusterPermission.BACKUP,
-                    () -> call.after(POLL_MILLIS, () -> checkpoint(call, deadline)));
+                    () -> awaitCheckpoint(call, backups.requestCheckpoint(), deadline));
         });
-    }
-
-    private void checkpoint(Call<SnapshotResponse> call, long deadline) {
-        long index = node.status().state().appliedIndex();
-        backups.requestCheckpoint();
-        awaitCheckpoint(call, index, deadline);
     }
 
     private void awaitCheckpoint(Call<SnapshotResponse> call, long index, long deadline) {
@@ -120,7 +113,7 @@ public final class SnapshotService implements Service {
                 long index = backup.index();
                 call.auditTarget(() -> "all data at index " + index);
                 call.onWritable(this::readIfWritable);
-                send(append(new BackupHead(clusterId.get(), index, Instant.now(), backup.dataVersion()).line()));
+                send(append(new BackupHead(clusterId.get(), index, Instant.now(), backup.dataVersion(), false).line()));
                 readIfWritable();
             }
         }

@@ -73,12 +73,11 @@ public final class PeerReports {
                 .toList();
     }
 
-    /** Returns whether another server knows a leader, or has lost its files after applying more entries. */
-    boolean anyHasNewerBackup(long appliedIndex) {
+    /** Returns whether another server knows a leader, or has applied more entries. */
+    boolean anyIsNewer(long appliedIndex) {
         return latest.keySet().stream()
                 .map(peer -> recent(peer).object("status"))
-                .anyMatch(status -> status.has("leader")
-                        || (status.text("data").equals("missing") && status.number("lastApplied", 0) > appliedIndex));
+                .anyMatch(status -> status.has("leader") || status.number("lastApplied", 0) > appliedIndex);
     }
 
     /** Returns the members whose release understands a stall notice, however old their last report is. */

@@ -93,7 +93,7 @@ public final class VitalsMonitor {
                 isDue ? reports.reachable() : vitals.reachable(),
                 status.data() == NodeStatus.Data.MISSING
                         && status.leader() == null
-                        && !reports.anyHasNewerBackup(status.state().appliedIndex()));
+                        && !reports.anyIsNewer(status.state().appliedIndex()));
         if (nowMillis - lastPollMillis >= pollMillis(status, speed)) {
             lastPollMillis = nowMillis;
             reports.poll(status);

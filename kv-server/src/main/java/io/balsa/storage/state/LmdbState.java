@@ -92,7 +92,7 @@ public final class LmdbState implements State, AutoCloseable {
 
     private volatile boolean mayUseBuffer;
     private volatile boolean checkpointRequested;
-    private long lastApplied;
+    private volatile long lastApplied;
     private long flushedIndex;
     private long flushedAtNanos;
     private long dirtySinceNanos;
@@ -290,9 +290,14 @@ public final class LmdbState implements State, AutoCloseable {
                         active, changedBytes, now - dirtySinceNanos, now - bufferedAtNanos, schedule.factor());
     }
 
-    /** Keeps the next checkpoint from being deferred, so that it starts within 5 seconds. Thread-safe. */
-    public void requestCheckpoint() {
+    /**
+     * Keeps the next checkpoint from being deferred, so that it starts within 5 seconds, and returns the last applied
+     * index. Thread-safe.
+     */
+    public long requestCheckpoint() {
+        long index = lastApplied;
         checkpointRequested = true;
+        return index;
     }
 
     /**

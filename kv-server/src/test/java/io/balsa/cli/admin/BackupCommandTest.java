@@ -35,6 +35,10 @@ final class BackupCommandTest {
 
     /** Of a state without records. */
     private static byte[] backup() throws IOException {
+        return backup(INDEX, false);
+    }
+
+    private static byte[] backup(long index, boolean isLastResort) throws IOException {
         SnapshotEncoder encoder = new SnapshotEncoder(
                 new SnapshotEncoder.Source() {
                     @Override
@@ -47,11 +51,13 @@ final class BackupCommandTest {
                         throw new AssertionError("there is none");
                     }
                 },
-                INDEX,
+                index,
                 1_000);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.write(new BackupHead("test", INDEX, Instant.EPOCH).line().array());
+        out.write(new BackupHead("test", index, Instant.EPOCH, 5, isLastResort)
+                .line()
+                .array());
         ByteBuffer chunk = encoder.next();
         byte[] data = new byte[chunk.remaining()];
         chunk.get(data);
@@ -127,6 +133,39 @@ final class BackupCommandTest {
                     .hasSize(4)
                     .startsWith("all.backup", "balsa-20200104T000000Z.backup", "balsa-20200105T000000Z.backup.part");
         }
+    }
+
+    @Test
+    void lastResortBackupWarnsAndReplacesNoFile() throws IOException {
+        Path good = Files.write(directory.resolve("balsa-20200101T000000Z.backup"), backup());
+        terminal.respond(200, backup(2, true));
+
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isZero();
+        assertThat(terminal.err()).contains("last-resort backup", "log entry 2");
+        assertThat(terminal.run("backup", "--force", good.toString())).isEqualTo(4);
+        assertThat(good).hasBinaryContent(backup());
+        assertThat(files()).isEqualTo(2);
+
+        terminal.clear();
+        assertThat(terminal.run("backup", "-")).isZero();
+        assertThat(terminal.err()).contains("may lack acknowledged writes");
+    }
+
+    @Test
+    void lastResortBackupDoesNotCountTowardsKeep() throws IOException {
+        Files.write(directory.resolve("balsa-20200101T000000Z.backup"), backup());
+        Files.write(directory.resolve("balsa-20200102T000000Z.backup"), backup(2, true));
+        terminal.respond(200, backup());
+
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "2")).isZero();
+        assertThat(files()).isEqualTo(3);
+    }
+
+    @Test
+    void backupOfAServerThatHasAppliedNothingIsRejected() throws IOException {
+        terminal.respond(200, backup(0, true));
+        assertThat(terminal.run("backup", directory.toString())).isEqualTo(4);
+        assertThat(terminal.err()).contains("the backup is empty");
     }
 
     @Test
