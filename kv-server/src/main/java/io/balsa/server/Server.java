@@ -340,7 +340,10 @@ public final class Server implements AutoCloseable {
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
         closeStack
                 .closeLater(spaceMonitor)
-                .start(new MissingFilesCheck(store.directory(), raftThread::dataMissing), quarantine);
+                .start(
+                        new MissingFilesCheck(
+                                config.id(), store.openFiles(config.dataDirectory()), raftThread::dataMissing),
+                        quarantine);
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();

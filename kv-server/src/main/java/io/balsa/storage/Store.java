@@ -12,6 +12,7 @@ import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IdentityVoterRecorder;
 import io.balsa.storage.datadir.IncompleteMarker;
+import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.state.LmdbSnapshots;
@@ -163,6 +164,19 @@ public final class Store implements AutoCloseable {
     /** Returns the data directory, which identifies the cluster and server that own this store. */
     public DataDirectory directory() {
         return directory;
+    }
+
+    /**
+     * Returns the files that must stay in place. Call it right after opening the store.
+     *
+     * @param configured the path by which the next start finds the directory, possibly through symbolic links
+     */
+    public List<OpenFile> openFiles(Path configured) {
+        return List.of(
+                directory.identityFile(),
+                new OpenFile(configured.resolve("log/data.mdb")),
+                new OpenFile(configured.resolve("log/tail")),
+                state.openFile());
     }
 
     public Storage log() {

@@ -10,7 +10,10 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,25 @@ final class MissingDataAdviceTest {
     }
 
     @Test
+    void serverWhoseDirectoryIsReplacedByACopyRejectsWrites() throws Exception {
+        LocalNode n1 = operator.node(directory, "n1");
+        Path original = Files.createDirectory(directory.resolve("original"));
+        Path copy = directory.resolve("copy");
+        Files.createSymbolicLink(n1.data, original);
+        n1.start(STEADY);
+        assertThat(new ProcessBuilder("cp", "-a", original.toString(), copy.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        n1.balsa("put", "key", "last");
+
+        Files.move(Files.createSymbolicLink(directory.resolve("link"), copy), n1.data, StandardCopyOption.ATOMIC_MOVE);
+
+        rescueFrom(n1);
+        assertThat(http.put(URI.create(n1.url), "key", "lost")).isEqualTo(KvHttp.Outcome.NOT_APPLIED);
+    }
+
+    @Test
     void clusterContinuesWithoutOneDirectoryAndGivesABackupWithoutAny() throws Exception {
         List<LocalNode> nodes = operator.cluster(directory, 3);
         LocalNode n1 = nodes.get(0);
@@ -60,9 +82,21 @@ final class MissingDataAdviceTest {
                         .body()
                         .contains("deleted or moved"));
 
+        nodes.get(2).kill();
+        await().atMost(LocalNode.WAIT_MAX)
+                .until(() -> "null".equals(http.status(URI.create(n2.url)).get("leader")));
+        // The period outlasts n2's last report with a leader.
+        await("no outdated backup while an intact server is newer")
+                .atMost(LocalNode.WAIT_MAX)
+                .during(Duration.ofSeconds(4))
+                .until(() -> http.read(URI.create(n1.url), "/v1/snapshot?timeout=100ms")
+                                .status()
+                        == 503);
+
         deleteData(n2);
-        deleteData(nodes.get(2));
         rescueFrom(n1); // It lacks the last write, so the backup must come from another server.
+        assertThat(balsa("restore --check", directory.resolve("rescued.backup").toString()))
+                .contains("last-resort backup");
     }
 
     private void deleteData(LocalNode node) throws Exception {

@@ -14,9 +14,11 @@ import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.KnownMembers;
+import io.balsa.storage.datadir.OpenFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,26 @@ final class StoreTest {
             try (Store store = open()) {
                 assertThat(store.directory().id()).isNotEqualTo(id);
             }
+        }
+    }
+
+    @Test
+    void openFilesAreLostIfACopyTakesTheirPlaceButNotIfTheStoreReplacesThem() throws Exception {
+        try (Store store = open()) {
+            List<OpenFile> files = store.openFiles(directory);
+            store.directory().recordVoters(Membership.of(THREE));
+            assertThat(files).hasSize(4).noneMatch(OpenFile::isLost);
+
+            Files.write(directory.resolve("log/tail"), new byte[0]);
+            assertThat(files).filteredOn(OpenFile::isLost).hasSize(1);
+
+            for (OpenFile file : files) {
+                Files.move(
+                        Files.copy(file.path(), directory.resolve("copy")),
+                        file.path(),
+                        StandardCopyOption.ATOMIC_MOVE);
+            }
+            assertThat(files).allMatch(OpenFile::isLost);
         }
     }
 

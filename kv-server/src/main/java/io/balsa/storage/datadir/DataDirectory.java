@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 
@@ -49,11 +48,13 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path path;
     private final FileChannel lockFile;
+    private final OpenFile identityFile;
     private volatile Identity identity;
 
     private DataDirectory(Path path, FileChannel lockFile, Identity identity) {
         this.path = path;
         this.lockFile = lockFile;
+        this.identityFile = new OpenFile(path.resolve("identity"));
         this.identity = identity;
     }
 
@@ -265,13 +266,8 @@ public final class DataDirectory implements AutoCloseable {
         return path.resolve("state");
     }
 
-    /** Returns a file of the open store that has been deleted or moved, or null if all are in place. */
-    public @Nullable Path missingFile() {
-        return Stream.of("identity", "log/data.mdb", "log/tail", "state/data.mdb")
-                .map(path::resolve)
-                .filter(Files::notExists)
-                .findFirst()
-                .orElse(null);
+    public OpenFile identityFile() {
+        return identityFile;
     }
 
     /** Returns the directory in which an incoming snapshot is assembled. */
@@ -407,7 +403,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private void change(Identity changed) {
         try {
-            changed.writeTo(path.resolve("identity"));
+            identityFile.replace(() -> changed.writeTo(identityFile.path()));
         } catch (IOException failure) {
             throw new StorageException(path.resolve("identity") + " cannot be written: " + failure, failure);
         }

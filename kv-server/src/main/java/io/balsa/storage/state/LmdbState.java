@@ -9,6 +9,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
+import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ public final class LmdbState implements State, AutoCloseable {
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
     private final Path directory;
+    private final OpenFile openFile;
     private final long tableBytes;
     private final LongSupplier nanoClock;
     private final StoredState.Options options;
@@ -113,6 +115,7 @@ public final class LmdbState implements State, AutoCloseable {
         this.nanoClock = nanoClock;
         this.options = options;
         this.disk = StoredState.open(directory, null, options);
+        this.openFile = new OpenFile(directory.resolve(StoredState.FILE));
         this.lastApplied = disk.checkpointedIndex();
         this.flushedIndex = lastApplied;
         this.flushedAtNanos = nanoClock.getAsLong();
@@ -454,7 +457,7 @@ public final class LmdbState implements State, AutoCloseable {
             throw new StorageException(replaced + ": cannot install a snapshot because a checkpoint has not finished");
         }
         try {
-            Files.move(file, replaced, StandardCopyOption.ATOMIC_MOVE);
+            openFile.replace(() -> Files.move(file, replaced, StandardCopyOption.ATOMIC_MOVE));
             Directories.flush(directory);
         } catch (IOException failure) {
             throw new StorageException(replaced + " cannot be replaced by " + file + ": " + failure, failure);
@@ -472,6 +475,11 @@ public final class LmdbState implements State, AutoCloseable {
         flushedIndex = lastApplied;
         dirty = false;
         updateMemoryBytes();
+    }
+
+    /** Returns the file that checkpoints are written to. Thread-safe. */
+    public OpenFile openFile() {
+        return openFile;
     }
 
     /** Returns the approximate memory usage of both memtables. Thread-safe. */

@@ -1,16 +1,15 @@
 package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
+import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.lmdb.FreeRecords;
 import io.balsa.storage.lmdb.MetaPages;
 import io.balsa.storage.lmdb.TreeWalk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageReclaimer {
     private final Path file;
-    private final @Nullable Object fileKey;
+    private final OpenFile opened;
     private final List<SnapshotReader> readers = new ArrayList<>();
 
     /** Held during a write transaction, which may be using any free page. */
@@ -46,15 +45,7 @@ final class PageReclaimer {
 
     PageReclaimer(Path file) {
         this.file = file;
-        this.fileKey = keyOf(file);
-    }
-
-    private static @Nullable Object keyOf(Path file) {
-        try {
-            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-        } catch (IOException missing) {
-            return null;
-        }
+        this.opened = new OpenFile(file);
     }
 
     /** Opens a reader, whose pages are not released until it is closed. */
@@ -98,7 +89,7 @@ final class PageReclaimer {
         }
         try {
             // If the directory was deleted or moved, its path may now belong to another store.
-            if (!closed && fileKey != null && fileKey.equals(keyOf(file))) {
+            if (!closed && opened.isInPlace()) {
                 punchFreePages();
             }
         } catch (IOException failure) {
