@@ -77,6 +77,9 @@ final class DirectorySyncTest {
                 open.put(opened.group(3), opened.group(1));
                 if (opened.group(2).contains("O_CREAT") && !known.contains(opened.group(1))) {
                     note(opened.group(1), known, unflushed);
+                    if (opened.group(1).endsWith("/way/state/data.mdb")) {
+                        unflushed.add(opened.group(1) + "/contents"); // An empty one would count as lost.
+                    }
                 }
             } else if (flushed.find()) {
                 Path names = Path.of(open.getOrDefault(flushed.group(1), "/"));

@@ -64,6 +64,9 @@ public final class StoredState {
             throw Corruption.found(layout.file(), "the checkpoint's index", "it is missing");
         }
         long checkpointed = applied == null ? 0 : layout.readApplied(applied);
+        if (checkpointed == 0) {
+            env.sync(true); // LMDB does not flush a new file. Left empty by a power failure, it would count as lost.
+        }
         ByteBuffer end = dbi.get(readTxn, layout.installedKey());
         this.installed = end == null ? EntryId.NONE : layout.readInstalled(end);
         Segments segments = new Segments(dbi, layout);
