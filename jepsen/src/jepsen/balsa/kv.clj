@@ -55,7 +55,7 @@
         .build)))
 
 (defn exchange!
-  "Sends one request, after redirects too, and returns its :status, :headers (a function of their names) and JSON :body."
+  "Sends one request, after redirects too, and returns its :status, :header (a function of a name), :bytes and JSON :body."
   [method url {:keys [headers body]}]
   (let [publisher (if body (HttpRequest$BodyPublishers/ofString body) (HttpRequest$BodyPublishers/noBody))
         builder (-> (HttpRequest/newBuilder (URI/create url))
@@ -64,14 +64,15 @@
     (doseq [[header value] (assoc headers "Authorization" @authorization) :when value]
       (.header ^HttpRequest$Builder builder header value))
     (loop [request (.build ^HttpRequest$Builder builder), redirects 0]
-      (let [response (.send http request (HttpResponse$BodyHandlers/ofString))
+      (let [response (.send http request (HttpResponse$BodyHandlers/ofByteArray))
             headers (.headers response)]
         (if (and (= 307 (.statusCode response)) (< redirects redirects-max))
           (recur (elsewhere request response) (inc redirects))
           {:status (.statusCode response)
            :header (fn [header] (.orElse (.firstValue headers header) nil))
+           :bytes (.body response)
            :body (when (str/includes? (.orElse (.firstValue headers "Content-Type") "") "json")
-                   (json/read-str (.body response) :key-fn keyword))})))))
+                   (json/read-str (String. ^bytes (.body response) "UTF-8") :key-fn keyword))})))))
 
 (defn- outcome
   "What the answer to a write proves that did not report success."

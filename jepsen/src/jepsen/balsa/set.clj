@@ -1,8 +1,9 @@
 (ns jepsen.balsa.set
   "Sets that only grow. Half of each is the value of a single key, changed by compare-and-set, the other half has a key for
   each element, written only if it is new. Every acknowledged element is there in every later read. Elements are numbers, and
-  when a set has enough of them the next one begins."
+  when a set has enough of them the next one begins. Some reads take a backup, and look at that."
   (:require [clojure.string :as str]
+            [jepsen.balsa.backup :as backup]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -13,6 +14,7 @@
 
 (def ^:private attempts-max 10)
 (def ^:private elements-per-set 500)
+(def ^:private reads-per-backup 50)
 
 (defn- set-of
   "The set that an element belongs to."
@@ -38,8 +40,12 @@
       :create (let [written (kv/put! server (str "set" (set-of value) "-" value) (str value) {:if-none-match true})]
                 (assoc op :type (if (:conflict written) :fail :ok)))
       :read (let [[s] value
-                  alone (map parse-long (vals (kv/scan server (str "set" s "-"))))
-                  together (elements (:found (kv/get server (str "set" s))))]
+                  alone-prefix (str "set" s "-")
+                  saved (when (:backup? op) (backup/take! server))
+                  alone (map parse-long (vals (if saved
+                                                (filter #(str/starts-with? (key %) alone-prefix) saved)
+                                                (kv/scan server alone-prefix))))
+                  together (elements (if saved (saved (str "set" s)) (:found (kv/get server (str "set" s)))))]
               (assoc op :type :ok :value [s (vec (concat together alone))])))))
 
 (defn- judge-read
@@ -70,7 +76,8 @@
                        (every? (fn [[s added]] (every? #(< (second %) (last-read s -1)) added)) acknowledged) true
                        :else :unknown)
              :acknowledged (count (of-type :ok))
-             :reads (count reads)}
+             :reads (count reads)
+             :backups (count (filter :backup? reads))}
       (seq wrong) (assoc :wrong-reads (count wrong), :first-wrong (first wrong)))))
 
 (defn- generator
@@ -78,16 +85,17 @@
   [element]
   (fn [_test _ctx]
     (case (int (random/below 10))
-      0 {:f :read, :value [(set-of @element) nil]}
+      0 {:f :read, :value [(set-of @element) nil], :backup? (zero? (mod (inc @element) reads-per-backup))}
       (1 2 3) {:f :add, :value (swap! element inc)}
       {:f :create, :value (swap! element inc)})))
 
 (defn workload
-  "At the end each set is read a few times."
+  "At the end each set is read a few times, and the last one also from a backup."
   [{:keys [nodes]}]
   (let [element (atom 0)]
     {:client (->SetClient nil)
      :generator (generator element)
      :checker (checker/compose {:set check-set, :linearizable linearizable/checker})
-     :final-generator (delay (for [s (range (inc (set-of @element))), _ nodes]
-                               {:f :read, :value [s nil]}))}))
+     :final-generator (delay (cons {:f :read, :value [(set-of @element) nil], :backup? true}
+                                   (for [s (range (inc (set-of @element))), _ nodes]
+                                     {:f :read, :value [s nil]})))}))

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ProcessCluster;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +101,8 @@ final class MissingDataAdviceTest {
     }
 
     private void deleteData(LocalNode node) throws Exception {
-        assertThat(new ProcessBuilder("rm", "-r", node.data.toString()).start().waitFor())
-                .isZero();
+        // Rename it first, because the server may create a file during the deletion.
+        ProcessCluster.delete(Files.move(node.data, directory.resolve("deleted")));
         await().atMost(LocalNode.WAIT_MAX)
                 .until(() -> "missing".equals(http.status(URI.create(node.url)).get("data")));
         assertThat(http.isReady(URI.create(node.url))).isFalse();

@@ -1,0 +1,37 @@
+(ns jepsen.balsa.backup
+  "A backup as a read: it must contain every write that was acknowledged before it began."
+  (:require [jepsen.balsa.kv :as kv])
+  (:import (io.balsa.backup BackupReader)
+           (io.balsa.kv.machine StateRecords)
+           (java.io ByteArrayInputStream File)
+           (java.nio.charset StandardCharsets)
+           (java.util.function BiConsumer)))
+
+(def ^:private timeout-ms
+  "A backup waits for a checkpoint, which starts within 5 seconds."
+  10000)
+
+(defn- contents
+  "Verifies a backup, and returns its keys and values."
+  [bytes]
+  (let [found (atom {})]
+    (with-open [reader (BackupReader. (ByteArrayInputStream. bytes))]
+      (.replay reader (.toPath (File. "backup"))
+               (reify BiConsumer
+                 (accept [_ record-key record]
+                   (when-let [k (StateRecords/key record-key)]
+                     (if record
+                       (swap! found assoc (str k)
+                              (str (.decode StandardCharsets/UTF_8 (.value (StateRecords/keyValue k record)))))
+                       (swap! found dissoc (str k))))))))
+    @found))
+
+(defn take!
+  "Downloads a backup, and returns its keys and values. Without one it throws an ex-info with :type and :error."
+  [server]
+  (let [{:keys [status bytes body error]}
+        (binding [kv/*timeout-ms* timeout-ms]
+          (kv/answer-or-error #(kv/exchange! "GET" (str server "/v1/snapshot") {})))]
+    (if (= 200 status)
+      (contents bytes)
+      (throw (ex-info "no backup" {:type :fail, :error (or error (keyword (:code body)))})))))
