@@ -76,13 +76,7 @@ public final class HealthCheck {
                 .distinct()
                 .forEach(findings::add);
         if (observations.members().isEmpty()) {
-            findings.add(new Finding(
-                    "no-leader",
-                    observer,
-                    "the server is waiting for the other servers",
-                    "Start all servers listed in --peers. If this server was started with --join, set BALSA_ENDPOINTS to the cluster's URLs and run: balsa member add "
-                            + observer + "=" + observerAddress()));
-            return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
+            return withoutMembers(observer);
         }
         if (stalledMillis(observer) > 0) {
             return withStuckObserver(observer);
@@ -97,14 +91,36 @@ public final class HealthCheck {
         }
         for (Member member : observations.members()) {
             Report report = observations.reports().get(member.id());
-            states.put(member.id(), stateOf(member, report));
+            MemberState state = stateOf(member, report);
+            states.put(member.id(), state);
             if (report != null) {
                 findings.addAll(ServerChecks.of(report.status(), now));
+                ServerChecks.quarantine(report.status(), leader != null && state.isServing())
+                        .ifPresent(findings::add);
             }
         }
         ServerChecks.authentication(observations.reports().values()).ifPresent(findings::add);
         findings.addAll(SharedSettings.differences(observations.reports().values()));
         return verdict();
+    }
+
+    private ClusterHealth withoutMembers(String observer) {
+        Optional<Finding> quarantine = Optional.ofNullable(
+                        observations.reports().get(observer))
+                .flatMap(own -> ServerChecks.quarantine(own.status(), false));
+        if (quarantine.isPresent()) {
+            findings.add(quarantine.get());
+            findings.add(new Finding(
+                    "no-leader", observer, "the server has no leader to resynchronize from", withoutMajority()));
+            return result(Verdict.UNAVAILABLE, 0, observer + " has quarantined its store.");
+        }
+        findings.add(new Finding(
+                "no-leader",
+                observer,
+                "the server is waiting for the other servers",
+                "Start all servers listed in --peers. If this server was started with --join, set BALSA_ENDPOINTS to the cluster's URLs and run: balsa member add "
+                        + observer + "=" + observerAddress()));
+        return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
     }
 
     /** A stuck server cannot query the others, so it blames only itself. */
@@ -137,7 +153,7 @@ public final class HealthCheck {
                     "log-lost",
                     member.id(),
                     "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
-                    "It replaces its store within seconds, unless it runs 0.2.0 or older. If this persists,"
+                    "It is repaired within seconds, unless it runs 0.2.0 or older. If this persists,"
                             + " stop it, empty its data directory, and start it again."));
             return MemberState.BEHIND;
         }
@@ -373,7 +389,7 @@ public final class HealthCheck {
     private String withoutMajority() {
         return "Restart the servers that are down. If they are running, " + observations.observer()
                 + " is partitioned from them, or is rejected as a copy: query another server."
-                + " Only if a majority has permanently lost its data, follow \"Recover from the loss of a majority\" in docs/operating/runbooks."
+                + " Only if a majority has permanently lost or quarantined its data, follow \"Recover from the loss of a majority\" in docs/operating/runbooks."
                 + " It begins with this dry run on each stopped survivor, here for " + observations.observer()
                 + ": balsa recover --data-dir DIR --raft " + observerAddress();
     }

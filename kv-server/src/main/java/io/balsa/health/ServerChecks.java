@@ -35,18 +35,26 @@ final class ServerChecks {
                     "the server rejects writes that add data, because the quota is exceeded or a voter's disk is full",
                     "Delete keys, free disk space, or raise --quota-mb on all servers."));
         }
-        if (status.number("setAsideStores", 0) > 0) {
-            findings.add(new Finding(
-                    "store-set-aside",
-                    id,
-                    "the server has quarantined a corrupt store",
-                    "Check its disk for errors, then delete set-aside-TIME/ in its data directory."));
-        }
         if (status.has("certificateExpiresAt")) {
             certificate(id, Instant.parse(status.text("certificateExpiresAt")), now)
                     .ifPresent(findings::add);
         }
         return findings;
+    }
+
+    /** @param hasResynced whether the server has caught up with a leader */
+    static Optional<Finding> quarantine(JsonObject status, boolean hasResynced) {
+        if (status.number("setAsideStores", 0) == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Finding(
+                        "store-set-aside",
+                        status.text("id"),
+                        "the server has quarantined a corrupt store",
+                        hasResynced
+                                ? "Check its disk for errors, and that the cluster has your latest writes. Then delete set-aside-TIME/ in its data directory."
+                                : "Keep set-aside-TIME/ in its data directory until the server has caught up with a leader. It may be the only copy of some writes."));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.balsa.health.Finding;
 import io.balsa.server.check.StartupReport;
 import io.balsa.server.config.ServerConfig;
 import io.vertx.core.net.HostAndPort;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,11 @@ public final class DoctorCommand extends Doctor {
         } catch (CommandLine.PicocliException unusable) {
             throw new IllegalArgumentException("invalid server settings: " + unusable.getMessage(), unusable);
         }
+    }
+
+    @Override
+    protected List<Finding> checkStores(Path directory) {
+        return StoreCheck.run(directory);
     }
 
     private static ServerPlan plan(ServerConfig config, StartupReport report) {

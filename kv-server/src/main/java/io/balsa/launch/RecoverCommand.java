@@ -2,18 +2,20 @@ package io.balsa.launch;
 
 import io.balsa.cli.support.RawArguments;
 import io.balsa.kv.Outcome;
-import io.balsa.kv.State;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
 import io.balsa.raft.LogEntry;
+import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
+import io.balsa.storage.StoreCopy;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IncompleteMarker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,6 +39,8 @@ import picocli.CommandLine.Spec;
                     + " uncommitted writes in its log become committed. Choose the directory whose last"
                     + " log entry has the highest term, then the highest index. The new cluster gets a"
                     + " new id, so servers of the old cluster cannot connect to it.",
+            "The command uses the newest copy in the directory, even if that is damaged or quarantined."
+                    + " It then works on a duplicate, and keeps the original.",
             "Locks, leases and keys with a TTL are removed. The revision is"
                     + " advanced so that no revision or fencing token is issued twice."
         },
@@ -74,6 +78,12 @@ public final class RecoverCommand implements Callable<Integer> {
     private String raft = "";
 
     @Option(
+            names = "--id",
+            paramLabel = "nN",
+            description = "Id of this server. Needed only if its identity file is lost or was replaced.")
+    private @Nullable String id;
+
+    @Option(
             names = "--new-cluster-id",
             paramLabel = "NAME",
             description = "Id of the new cluster. Default: the old id with a random suffix")
@@ -93,8 +103,12 @@ public final class RecoverCommand implements Callable<Integer> {
                     "--raft: '" + raft + "' is not a valid address; expected HOST:PORT, such as 127.0.0.1:9082");
         }
         PrintWriter out = spec.commandLine().getOut();
-        try (Store store = Store.openExisting(dataDirectory)) {
-            recover(store, SingleNodeCluster.of(store.directory().clusterId(), newClusterId, raft, spec), out);
+        NodeId node = id == null ? null : SingleNodeCluster.parseId(id, spec);
+        try {
+            IncompleteMarker.RESTORE.checkAbsent(dataDirectory);
+            try (DataDirectory directory = DataDirectory.openExisting(dataDirectory, node)) {
+                recover(directory, SingleNodeCluster.of(directory.clusterId(), newClusterId, raft, spec), out);
+            }
             return 0;
         } catch (IOException | StorageException failure) {
             spec.commandLine().getErr().println("balsa: " + SingleNodeCluster.describe(failure));
@@ -102,24 +116,58 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private void recover(Store store, SingleNodeCluster cluster, PrintWriter out) throws IOException {
+    private void recover(DataDirectory directory, SingleNodeCluster cluster, PrintWriter out) throws IOException {
+        out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
+        StoreCopy newest = findNewest(directory, out);
+        boolean isIntact = newest.isIntactStoreOf(directory);
+        if (yes && !isIntact) {
+            IncompleteMarker.RECOVER.set(directory.path());
+            newest.salvageInto(directory, Instant.now());
+        }
+        if (yes || isIntact) {
+            try (Store store = Store.openOffline(directory)) {
+                KvStateMachine machine = new KvStateMachine(store.state());
+                out.println("  the stored data is at revision " + machine.revision() + ", as of log entry "
+                        + machine.lastApplied());
+                // Validate first, so that a dry run also reports a wrong clock or --min-revision.
+                long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
+                if (yes) {
+                    convert(store, machine, cluster, out);
+                    return;
+                }
+                revisions.etcdAdvice(machine).ifPresent(out::println);
+            }
+        }
+        out.println("Recover the server whose newest copy has the highest term, then the highest entry."
+                + " If a term is unknown, compare only the entries.");
+        out.println("Nothing was changed. Run again with --yes to create the single-server cluster " + cluster.id());
+    }
+
+    /** Lists the directory's stores, and returns the newest. */
+    private static StoreCopy findNewest(DataDirectory directory, PrintWriter out) throws IOException {
+        List<StoreCopy> copies = StoreCopy.allIn(directory.path());
+        for (StoreCopy copy : copies) {
+            out.println("  " + copy.path() + " " + copy.describe());
+            copy.damage().forEach(problem -> out.println("    damage: " + problem));
+            copy.notes().forEach(note -> out.println("    " + note));
+        }
+        StoreCopy newest = StoreCopy.newest(copies);
+        if (newest.isEmpty()) {
+            throw new StorageException(
+                    directory.path() + " has no usable data. Recover another server, or restore a backup.");
+        }
+        out.println("  the newest copy, " + newest.path() + ", " + newest.describe()
+                + "; recovery commits all of its entries");
+        if (!newest.isIntactStoreOf(directory)) {
+            out.println("Warning: the damaged files may have held later writes. Check whether a backup is newer.");
+        }
+        return newest;
+    }
+
+    private void convert(Store store, KvStateMachine machine, SingleNodeCluster cluster, PrintWriter out)
+            throws IOException {
         DataDirectory directory = store.directory();
         Storage log = store.log();
-        State state = store.state();
-        KvStateMachine machine = new KvStateMachine(state);
-        out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
-        out.println(
-                "  the stored data is at revision " + machine.revision() + ", as of log entry " + state.lastApplied());
-        out.println("  the log ends with entry " + log.last().index() + " of term "
-                + log.last().term() + "; recovery commits all of its entries");
-        // Validate before any change, so that a dry run also reports a wrong clock or --min-revision.
-        long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
-        if (!yes) {
-            revisions.etcdAdvice(machine).ifPresent(out::println);
-            out.println(
-                    "Nothing was changed. Run again with --yes to create the single-server cluster " + cluster.id());
-            return;
-        }
         store.finishInstall();
         IncompleteMarker.RECOVER.set(directory.path());
         applyLog(store, machine);
@@ -130,6 +178,7 @@ public final class RecoverCommand implements Callable<Integer> {
         SingleNodeCluster.warnOfRevocations(
                 spec.commandLine().getErr(), machine.access(), "this server's last log entry");
         revisions.report(out, firstRevision);
+        out.println("Keep the other servers' data and all quarantined stores until you have checked the new cluster.");
         cluster.printStartInstructions(out, directory.node(), dataDirectory);
     }
 

@@ -106,7 +106,8 @@ public final class RestoreCommand implements Callable<Integer> {
             if (checkOnly) {
                 try (BackupReader backup = source.open(streams)) {
                     out.println(source.name() + " is valid: " + backup.check() + " records of cluster "
-                            + backup.head().cluster() + ", as of "
+                            + backup.head().cluster() + " up to log entry "
+                            + backup.head().index() + ", as of "
                             + backup.head().time());
                     backup.head().warning().ifPresent(spec.commandLine().getErr()::println);
                 }
@@ -125,12 +126,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "restoring requires --data-dir DIR and a valid --raft HOST:PORT");
         }
-        NodeId node;
-        try {
-            node = NodeId.parse(id);
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), "--id: " + wrong.getMessage(), wrong);
-        }
+        NodeId node = SingleNodeCluster.parseId(id, spec);
         SingleNodeCluster cluster;
         long firstRevision;
         Optional<String> advice;

@@ -106,7 +106,8 @@ public final class ServerRunner {
         quarantineCount++;
         LOG.error(
                 "{} quarantined its corrupt store in {}; resyncing from peers. Quarantined stores use"
-                        + " {} MiB; delete them when they are no longer needed",
+                        + " {} MiB, and may be the only copy of some writes. Keep them until this server is a voter"
+                        + " again. If it does not become one, run balsa doctor",
                 config.id(),
                 quarantined
                         .directory()

@@ -55,6 +55,14 @@ record SingleNodeCluster(String id, String raft) {
         return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
     }
 
+    static NodeId parseId(String id, CommandSpec command) {
+        try {
+            return NodeId.parse(id);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(command.commandLine(), "--id: " + wrong.getMessage(), wrong);
+        }
+    }
+
     static boolean isAddress(@Nullable String raft) {
         HostAndPort address = raft == null ? null : HostAndPort.parseAuthority(raft, -1);
         return address != null && address.port() > 0;

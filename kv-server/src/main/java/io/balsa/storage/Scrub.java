@@ -3,6 +3,7 @@ package io.balsa.storage;
 import io.balsa.leadership.ElectionCodec;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.raft.EntryId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.FreeRecords;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
+import java.util.Objects;
 
 /**
  * Verifies an entire store: the structure of LMDB's trees ({@link TreeWalk}), that no free page is in use, and each
@@ -57,9 +59,41 @@ public final class Scrub {
         return log(directory.log()).plus(state(directory.state()));
     }
 
-    static Result log(Path directory) {
+    /** What the LMDB file of a log contains. */
+    record LogSummary(EntryCodec.Head head, long transaction, EntryId last) {}
+
+    /** The index of a state's checkpoint, and the last entry of its last installed snapshot. */
+    record StateSummary(long applied, EntryId installed) {}
+
+    /** Verifies and summarizes a log, which must have been created. */
+    static LogSummary summarizeLog(Path directory) throws IOException {
         Path file = directory.resolve("data.mdb");
         LogRecords records = new LogRecords(file);
+        log(file, records);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return new LogSummary(
+                    records.head,
+                    Objects.requireNonNull(MetaPages.newest(file, channel)).transaction(),
+                    records.nextIndex < 0
+                            ? records.head.lastCompacted()
+                            : new EntryId(records.nextIndex - 1, records.term));
+        }
+    }
+
+    /** Verifies and summarizes a state. */
+    static StateSummary summarizeState(Path directory) {
+        Path file = directory.resolve(StoredState.FILE);
+        StateRecords records = new StateRecords(file);
+        state(file, records);
+        return new StateSummary(records.applied, records.installed);
+    }
+
+    static Result log(Path directory) {
+        Path file = directory.resolve("data.mdb");
+        return log(file, new LogRecords(file));
+    }
+
+    private static Result log(Path file, LogRecords records) {
         Result result = scrub(file, TreeWalk.Order.INTEGERS, records);
         records.end();
         return result;
@@ -67,7 +101,10 @@ public final class Scrub {
 
     public static Result state(Path directory) {
         Path file = directory.resolve(StoredState.FILE);
-        StateRecords records = new StateRecords(file);
+        return state(file, new StateRecords(file));
+    }
+
+    private static Result state(Path file, StateRecords records) {
         Result result = scrub(file, TreeWalk.Order.BYTES, records);
         if (result.records() > 0 && !records.hasApplied) {
             throw Corruption.found(file, "the checkpoint's index", "it is missing");
@@ -200,6 +237,8 @@ public final class Scrub {
         private final StateLayout layout;
         private final Segment segment;
         private boolean hasApplied;
+        private long applied;
+        private EntryId installed = EntryId.NONE;
         private long segments;
 
         StateRecords(Path file) {
@@ -215,10 +254,10 @@ public final class Scrub {
                 segment.verify(layout.segmentOf(key), value);
                 segments++;
             } else if (key.remaining() == 1) {
-                layout.readApplied(value);
+                applied = layout.readApplied(value);
                 hasApplied = true;
             } else {
-                layout.readInstalled(value);
+                installed = layout.readInstalled(value);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.IncompleteMarker;
@@ -66,7 +67,7 @@ public final class Shrink {
     }
 
     private Result shrink() throws IOException {
-        directory.requireLog();
+        DamageRules.checkFiles(directory);
         Scrub.run(directory);
         long bytesBefore = fileBytes();
         long liveBytes;

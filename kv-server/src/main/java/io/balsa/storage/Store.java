@@ -9,12 +9,14 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IdentityVoterRecorder;
 import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.log.TailFile;
 import io.balsa.storage.state.LmdbSnapshots;
 import io.balsa.storage.state.LmdbState;
 import io.balsa.storage.state.SnapshotObserver;
@@ -101,25 +103,20 @@ public final class Store implements AutoCloseable {
         return open(DataDirectory.open(path, clusterId, node), config, observer);
     }
 
-    /** Opens an existing store like {@link #open}, but accepts any cluster ID and node ID. */
-    public static Store openExisting(Path path) {
-        IncompleteMarker.RESTORE.checkAbsent(path);
-        return open(DataDirectory.openExisting(path), OFFLINE_CONFIG, StoreObserver.NONE);
+    /** Opens the store of a locked directory for a tool. Closing the store closes the directory. */
+    public static Store openOffline(DataDirectory directory) {
+        return open(directory, OFFLINE_CONFIG, StoreObserver.NONE);
     }
 
     public static Store openNew(Path path, String clusterId, NodeId node) {
-        return open(DataDirectory.open(path, clusterId, node), OFFLINE_CONFIG, StoreObserver.NONE);
+        return openOffline(DataDirectory.open(path, clusterId, node));
     }
 
     private static Store open(DataDirectory directory, Config config, StoreObserver observer) {
         LmdbLog log = null;
         LmdbState state = null;
         try {
-            // Recovery can do without the log, but not without both parts.
-            if (!config.equals(OFFLINE_CONFIG)
-                    || directory.state().resolve(StoredState.FILE).toFile().length() == 0) {
-                directory.requireLog();
-            }
+            DamageRules.checkFiles(directory);
             if (config.scrub()) {
                 observer.scrubbed(Scrub.run(directory));
             }
@@ -267,28 +264,24 @@ public final class Store implements AutoCloseable {
         finishInstall();
     }
 
-    /** Finishes any snapshot installation, and throws if the log or the state has lost something that was durable. */
-    void checkLogContinuesState() {
-        finishInstall();
-        if (state.lastApplied() > log.last().index()) {
-            throw new CorruptStoreException("this server has lost the end of its log: it applied entry "
-                    + state.lastApplied() + ", but the log ends at "
-                    + log.last().index() + ". Its state is intact, so balsa recover can use it.");
-        }
+    /** Resets the log if a crash occurred after a snapshot replaced the state but before the log was reset. */
+    public void finishInstall() {
+        log.finishInstall(state.installed());
     }
 
     /**
-     * Resets the log if a crash occurred after a snapshot replaced the state but before the log was reset.
+     * Completes a snapshot installation that a crash interrupted, and compares the files with each other.
      *
-     * @throws CorruptStoreException if entries are missing between the state and the log
+     * @throws CorruptStoreException if the log or the state has lost something that was durable
      */
-    public void finishInstall() {
-        log.finishInstall(state.installed());
-        if (state.lastApplied() < log.lastCompacted().index()) {
-            throw new CorruptStoreException("this server's state is older than its log: it ends at entry "
-                    + state.lastApplied() + ", but the log starts after "
-                    + log.lastCompacted().index() + ".");
+    void checkLogContinuesState() {
+        finishInstall();
+        String gap = DamageRules.gap(new DamageRules.LogRange(log.lastCompacted(), log.last()), state.lastApplied());
+        if (gap != null) {
+            throw new CorruptStoreException(gap);
         }
+        DamageRules.checkTail(
+                new TailFile(directory.log()).lastAppended(), log.hardState().currentTerm(), log.last());
     }
 
     /** See {@link LmdbState#requestCheckpoint}. Thread-safe. */

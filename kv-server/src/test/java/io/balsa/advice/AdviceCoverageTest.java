@@ -38,6 +38,7 @@ final class AdviceCoverageTest {
         Stream<String> followed = Stream.of(
                         MembershipAdviceTest.class,
                         MissingDataAdviceTest.class,
+                        QuarantineAdviceTest.class,
                         ServerAdviceTest.class,
                         DiskAdviceTest.class)
                 .flatMap(test -> Stream.of(test.getDeclaredMethods()))

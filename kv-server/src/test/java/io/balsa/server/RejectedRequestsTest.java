@@ -7,6 +7,7 @@ import io.balsa.fuzz.RandomInputs;
 import io.balsa.kv.machine.StateHash;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
+import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.testkit.LocalNode;
 import io.balsa.transport.InvalidPeerTraffic;
 import java.io.IOException;
@@ -90,7 +91,7 @@ final class RejectedRequestsTest {
 
     /** Of everything that the server has stored. */
     private static long stateHash(Path data) {
-        try (Store store = Store.openExisting(data)) {
+        try (Store store = Store.openOffline(DataDirectory.openExisting(data))) {
             return StateHash.of(store.state());
         }
     }

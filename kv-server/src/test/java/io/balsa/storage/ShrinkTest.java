@@ -74,7 +74,7 @@ final class ShrinkTest {
     private static void verify(Path data, int keys, int keptEvery) {
         Scrub.log(data.resolve("log"));
         Scrub.state(data.resolve("state"));
-        try (Store store = Store.openExisting(data)) {
+        try (Store store = Store.openOffline(DataDirectory.openExisting(data))) {
             store.finishInstall();
             assertThat(store.log().hardState()).isEqualTo(VOTE);
             assertThat(store.log().termAt(20)).isEqualTo(3);

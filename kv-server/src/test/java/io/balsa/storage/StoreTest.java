@@ -43,7 +43,7 @@ final class StoreTest {
         try (Store store = open()) {
             store.log().write(new HardState(3, SELF), List.of(new LogEntry(1, 3, ByteBuffer.wrap(new byte[] {7}))));
         }
-        try (Store store = Store.openExisting(directory)) {
+        try (Store store = Store.openOffline(DataDirectory.openExisting(directory))) {
             assertThat(store.log().last().index()).isEqualTo(1);
             assertThat(store.log().hardState()).isEqualTo(new HardState(3, SELF));
             assertThat(store.directory().clusterId()).isEqualTo("kon-tiki");
@@ -61,7 +61,8 @@ final class StoreTest {
             Files.delete(directory.resolve("log/data.mdb"));
             Files.delete(directory.resolve("state/data.mdb"));
 
-            assertThatThrownBy(() -> Store.openExisting(directory)).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(() -> Store.openOffline(DataDirectory.openExisting(directory)))
+                    .isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(() -> Shrink.run(directory)).isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(this::open)
                     .isInstanceOf(CorruptStoreException.class)

@@ -68,7 +68,10 @@ public final class Survey {
                         .thenComparing(server -> !server.isStuck())
                         .thenComparing(server -> server.cluster().body().has("leader"))
                         .thenComparingLong(server -> server.cluster().body().number("term", 0))
-                        .thenComparing(Server::isLeader))
+                        .thenComparing(Server::isLeader)
+                        // Unlike a wiped server, one with a quarantined store knows that there was a cluster.
+                        .thenComparing(server -> server.members().isEmpty()
+                                && server.status().body().number("setAsideStores", 0) > 0))
                 .orElse(null);
     }
 

@@ -28,6 +28,10 @@ final class Diagnosis {
         findings.add(new Finding(name, where, what, fix));
     }
 
+    void finding(Finding finding) {
+        findings.add(finding);
+    }
+
     void health(ClusterHealth cluster) {
         health = cluster;
         fact("health", HealthOutput.headline(cluster));

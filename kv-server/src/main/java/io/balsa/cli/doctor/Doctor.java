@@ -67,7 +67,7 @@ public abstract class Doctor implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIR",
             description = "Data directory of the server. Without other server"
-                    + " settings, only the disk and the machine are checked.")
+                    + " settings, only the data, the disk and the machine are checked.")
     private @Nullable String dataDirectory;
 
     @Option(
@@ -92,6 +92,9 @@ public abstract class Doctor implements Callable<Integer> {
      * @throws IllegalArgumentException if the arguments are invalid
      */
     protected abstract ServerPlan plan(List<String> arguments);
+
+    /** Verifies the current and quarantined stores in a data directory, which need not exist. */
+    protected abstract List<Finding> checkStores(Path directory);
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
@@ -127,6 +130,7 @@ public abstract class Doctor implements Callable<Integer> {
             Path directory = RawArguments.file(Objects.requireNonNull(dataDirectory));
             new HostCheck(Path.of("/"), RunningServer.process(directory)).run(diagnosis);
             new DiskCheck(directory, ELECTION_TIMEOUT_MILLIS, MIN_FREE_BYTES).run(diagnosis);
+            checkStores(directory).forEach(diagnosis::finding);
             return;
         }
         List<String> arguments = new ArrayList<>(serverOptions);
@@ -141,9 +145,10 @@ public abstract class Doctor implements Callable<Integer> {
         boolean isRunning = !process.equals("self");
         diagnosis.fact("server", plan.id() + (isRunning ? ", running as process " + process : ", not running"));
         plan.notes().forEach(diagnosis::fact);
-        plan.findings().forEach(found -> diagnosis.finding(found.name(), found.where(), found.what(), found.mend()));
+        plan.findings().forEach(diagnosis::finding);
         new HostCheck(Path.of("/"), process).run(diagnosis);
         new DiskCheck(plan.dataDirectory(), plan.electionTimeoutMillis(), plan.minFreeBytes()).run(diagnosis);
+        checkStores(plan.dataDirectory()).forEach(diagnosis::finding);
         new NetworkCheck(plan, InetAddress::getAllByName).run(diagnosis);
     }
 

@@ -164,7 +164,8 @@ public final class Peers implements SpaceStatus {
 
         @Override
         public long lastLogIndex() {
-            return node.get().statusNow().log().lastIndex();
+            // A quarantined store counts as a log. Otherwise wiped peers would form an empty cluster with this server.
+            return Math.max(node.get().statusNow().log().lastIndex(), directory.isReplacement() ? 1 : 0);
         }
 
         @Override

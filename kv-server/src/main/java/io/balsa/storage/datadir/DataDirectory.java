@@ -1,5 +1,6 @@
 package io.balsa.storage.datadir;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Membership;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -70,11 +72,32 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Opens an existing directory like {@link #open}, but accepts any cluster ID and node ID. */
     public static DataDirectory openExisting(Path directory) {
-        if (!Files.exists(directory.resolve("identity"))) {
+        return openExisting(directory, null);
+    }
+
+    /**
+     * Opens an existing directory, even if its identity is lost.
+     *
+     * @param node if not null, replaces an identity that is lost or names another server. The new one is stored only with
+     *     its first change
+     */
+    public static DataDirectory openExisting(Path directory, @Nullable NodeId node) {
+        if (!Files.exists(directory.resolve("identity")) && DamageRules.traceOfStore(directory) == null) {
             throw new StorageException(
                     directory + " is not the data directory of a Balsa server: it has no identity file");
         }
-        return open(directory, path -> Identity.readFrom(path.resolve("identity")));
+        return open(directory, path -> {
+            try {
+                Identity stored = Objects.requireNonNull(read(path));
+                return node == null || node.equals(stored.node()) ? stored : Identity.create(stored.clusterId(), node);
+            } catch (CorruptStoreException lost) {
+                if (node == null) {
+                    throw new StorageException(
+                            lost.getMessage() + " Put it back, or pass the server's --id to balsa recover.", lost);
+                }
+                return Identity.create(DEFAULT_CLUSTER_ID, node);
+            }
+        });
     }
 
     /**
@@ -201,17 +224,15 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Reads and validates the stored identity, without writing anything. Returns null for a new directory. */
     private static @Nullable Identity stored(Path path, @Nullable String clusterId, NodeId node) throws IOException {
-        Path file = path.resolve("identity");
-        if (!Files.exists(file)) {
-            for (String part : new String[] {"log", "state"}) {
-                if (Files.exists(path.resolve(part).resolve("data.mdb"))) {
-                    throw new StorageException(file + " is missing although " + path.resolve(part) + " holds data."
-                            + " Restore it from a copy of the directory, or start with an empty directory.");
-                }
-            }
+        Identity stored;
+        try {
+            stored = read(path);
+        } catch (CorruptStoreException lost) {
+            throw new StorageException(lost.getMessage() + " " + DamageRules.advice(path, node), lost);
+        }
+        if (stored == null) {
             return null;
         }
-        Identity stored = Identity.readFrom(file);
         if (clusterId != null && !stored.clusterId().equals(clusterId)) {
             throw new StorageException("the data directory " + path + " belongs to cluster '" + stored.clusterId()
                     + "', but this server was started for cluster '" + clusterId + "'."
@@ -220,9 +241,33 @@ public final class DataDirectory implements AutoCloseable {
         if (!stored.node().equals(node)) {
             throw new StorageException("the data directory " + path + " belongs to node " + stored.node()
                     + ", but this server was started as " + node + ". Use --id " + stored.node()
-                    + ", or an empty data directory.");
+                    + ", or another data directory. If both are right, the identity file was replaced. "
+                    + DamageRules.advice(path, node));
         }
         return stored;
+    }
+
+    /** Returns null for a new directory, and throws {@link CorruptStoreException} if the identity is lost. */
+    private static @Nullable Identity read(Path path) throws IOException {
+        Path file = path.resolve("identity");
+        if (Files.exists(file)) {
+            return Identity.readFrom(file);
+        }
+        Path trace = DamageRules.traceOfStore(path);
+        if (trace != null) {
+            throw new CorruptStoreException(file + " is missing although " + trace + " exists.");
+        }
+        return null;
+    }
+
+    /**
+     * Returns whether the directory's identity records members, without locking or changing anything.
+     *
+     * @throws CorruptStoreException if the identity is lost
+     */
+    public static boolean belongsToMember(Path path) throws IOException {
+        Identity identity = read(path);
+        return identity != null && !identity.known().voters().isEmpty();
     }
 
     public static void clear(Path directory) throws IOException {
@@ -332,18 +377,6 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Throws {@link CorruptStoreException} if a member's log is gone. Members are recorded only after the log has been
-     * created, so an interrupted first start passes.
-     */
-    public void requireLog() {
-        Path file = log().resolve("data.mdb");
-        if (knowsMembers() && file.toFile().length() == 0) {
-            throw new CorruptStoreException(
-                    file + " is missing or empty, although this server has been a member of a cluster.");
-        }
-    }
-
     /** Returns whether this directory has been part of a cluster under its current ID. */
     public boolean knowsMembers() {
         return !identity.known().voters().isEmpty();
@@ -359,6 +392,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the quarantined stores in this directory, oldest first. */
     public List<QuarantinedStore> quarantinedStores() {
+        return quarantinedStores(path);
+    }
+
+    public static List<QuarantinedStore> quarantinedStores(Path path) {
         try {
             return Quarantine.stores(path);
         } catch (IOException failure) {
@@ -372,30 +409,22 @@ public final class DataDirectory implements AutoCloseable {
      * unchanged, or the next {@link #open} completes the quarantine.
      *
      * @param reason a description of the corruption
-     * @throws StorageException if the other voters are not a majority, so that this may be the only copy of an
-     *     acknowledged write; if {@value Quarantine#STORES_MAX} stores are already quarantined; or if the disk fails
+     * @throws StorageException if {@link DamageRules} requires a halt instead, or the disk fails
      */
     public synchronized void quarantine(String reason, Instant now) {
-        List<NodeId> voters = identity.known().voters();
-        long others = voters.stream().filter(voter -> !voter.equals(node())).count();
-        boolean isResyncing = isReplacement() && !knowsMembers();
-        if (!isResyncing && others < voters.size() / 2 + 1) {
-            throw new StorageException(
-                    reason + " The store was not quarantined because it may be the only copy: the voters " + voters
-                            + " have no majority without " + node() + ". Make a copy of " + path
-                            + ". Then restore a backup or, if another server has the data, run balsa recover on that"
-                            + " server's directory.");
-        }
-        List<QuarantinedStore> before = quarantinedStores();
-        if (before.size() >= Quarantine.STORES_MAX) {
-            throw new StorageException(
-                    reason + " The store was not quarantined because " + path + " already contains " + before.size()
-                            + " quarantined stores. Repeated corruption suggests a failing disk. Replace the disk,"
-                            + " or move those stores elsewhere and restart.");
-        }
+        DamageRules.checkMayQuarantine(path, identity, quarantinedStores().size(), reason);
+        quarantineForRecovery(reason, now);
+    }
+
+    /** Quarantines the store even if it is the only copy, and returns its new location. */
+    @CanIgnoreReturnValue
+    public synchronized Path quarantineForRecovery(String reason, Instant now) {
         try {
-            identity = new Quarantine(path, () -> {}).run(identity, reason, now);
+            Quarantine quarantine = new Quarantine(path, () -> {});
+            Path target = path.resolve(quarantine.freeName(now));
+            identity = quarantine.run(identity, reason, now);
             createStoreDirectories();
+            return target;
         } catch (IOException failure) {
             throw new StorageException(reason + " The store cannot be quarantined: " + failure, failure);
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
@@ -268,8 +269,7 @@ record Identity(
     }
 
     private static StorageException unreadable(Path file, String found, @Nullable Exception cause) {
-        String message = file + " cannot be parsed: " + found
-                + ". Restore it from a copy, or move the data directory aside and start with an empty one.";
-        return cause == null ? new StorageException(message) : new StorageException(message, cause);
+        String message = file + " cannot be parsed: " + found + ".";
+        return cause == null ? new CorruptStoreException(message) : new CorruptStoreException(message, cause);
     }
 }

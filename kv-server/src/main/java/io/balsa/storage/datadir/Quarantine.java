@@ -105,7 +105,7 @@ final class Quarantine {
         return moved;
     }
 
-    private String freeName(Instant now) {
+    String freeName(Instant now) {
         String name = PREFIX + TIME.format(now);
         int suffix = 1;
         String free = name;

@@ -2,6 +2,7 @@ package io.balsa.storage.log;
 
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.lmdb.Corruption;
@@ -173,6 +174,30 @@ public final class WriteAheadLog implements AutoCloseable {
             at += roundUpToPages(block.capacity());
         }
         return entries;
+    }
+
+    /**
+     * Returns the last entry that was appended to the file, even if its block is stale, or {@link EntryId#NONE}. Follows
+     * the blocks from the first page, because a later page may hold a client's imitation of one.
+     */
+    static EntryId lastAppended(Path path, int bytesMax) {
+        EntryCodec codec = new EntryCodec(path);
+        BlockReader reader = new BlockReader(codec);
+        ByteBuffer content = content(path, fileBytes(bytesMax)).order(ByteOrder.LITTLE_ENDIAN);
+        EntryCodec.Seal seal = EntryCodec.seal(content);
+        EntryId last = EntryId.NONE;
+        int at = 0;
+        while (at < content.capacity()) {
+            ByteBuffer block = sealedBlock(codec, content, at, seal);
+            if (block == null || !isComplete(reader, EntryCodec.firstIndex(block), block)) {
+                break;
+            }
+            reader.open(EntryCodec.firstIndex(block), block);
+            reader.seek(reader.lastIndex());
+            last = reader.id();
+            at += roundUpToPages(block.capacity());
+        }
+        return last;
     }
 
     /** Reads the file backwards, page by page, so that the kernel does not read ahead; see {@link #create}. */

@@ -1,0 +1,32 @@
+package io.balsa.storage.log;
+
+import io.balsa.raft.EntryId;
+import io.balsa.raft.LogEntry;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Access to a server's {@link WriteAheadLog} without opening its log, which would change the files. */
+public final class TailFile {
+    private static final int BYTES = LmdbLog.Options.DEFAULT.walBytes();
+
+    private final Path path;
+
+    public TailFile(Path logDirectory) {
+        path = logDirectory.resolve("tail");
+    }
+
+    /** Returns the last entry of a log whose LMDB file has this head, last transaction and last entry. */
+    public EntryId lastAfter(EntryCodec.Head head, long transaction, EntryId last) {
+        List<LogEntry> entries = WriteAheadLog.recover(path, BYTES, head.seal(transaction), last.index() + 1);
+        return entries.isEmpty() ? last : entries.get(entries.size() - 1).id();
+    }
+
+    /** See {@link WriteAheadLog#lastAppended}. */
+    public EntryId lastAppended() {
+        return WriteAheadLog.lastAppended(path, BYTES);
+    }
+
+    public void createEmpty() {
+        WriteAheadLog.create(path, BYTES).close();
+    }
+}
