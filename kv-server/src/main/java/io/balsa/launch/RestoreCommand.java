@@ -106,8 +106,10 @@ public final class RestoreCommand implements Callable<Integer> {
             if (checkOnly) {
                 try (BackupReader backup = source.open(streams)) {
                     out.println(source.name() + " is valid: " + backup.check() + " records of cluster "
-                            + backup.head().cluster() + ", as of "
+                            + backup.head().cluster() + " up to log entry "
+                            + backup.head().index() + ", as of "
                             + backup.head().time());
+                    backup.head().warning().ifPresent(spec.commandLine().getErr()::println);
                 }
                 return 0;
             }
@@ -124,17 +126,13 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "restoring requires --data-dir DIR and a valid --raft HOST:PORT");
         }
-        NodeId node;
-        try {
-            node = NodeId.parse(id);
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), "--id: " + wrong.getMessage(), wrong);
-        }
+        NodeId node = SingleNodeCluster.parseId(id, spec);
         SingleNodeCluster cluster;
         long firstRevision;
         Optional<String> advice;
         try (BackupReader backup = source.open(streams)) {
             BackupHead head = backup.head();
+            head.warning().ifPresent(spec.commandLine().getErr()::println);
             cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
             Access access;
             try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {

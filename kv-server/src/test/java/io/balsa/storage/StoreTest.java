@@ -14,9 +14,11 @@ import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.KnownMembers;
+import io.balsa.storage.datadir.OpenFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,7 @@ final class StoreTest {
         try (Store store = open()) {
             store.log().write(new HardState(3, SELF), List.of(new LogEntry(1, 3, ByteBuffer.wrap(new byte[] {7}))));
         }
-        try (Store store = Store.openExisting(directory)) {
+        try (Store store = Store.openOffline(DataDirectory.openExisting(directory))) {
             assertThat(store.log().last().index()).isEqualTo(1);
             assertThat(store.log().hardState()).isEqualTo(new HardState(3, SELF));
             assertThat(store.directory().clusterId()).isEqualTo("kon-tiki");
@@ -59,7 +61,8 @@ final class StoreTest {
             Files.delete(directory.resolve("log/data.mdb"));
             Files.delete(directory.resolve("state/data.mdb"));
 
-            assertThatThrownBy(() -> Store.openExisting(directory)).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(() -> Store.openOffline(DataDirectory.openExisting(directory)))
+                    .isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(() -> Shrink.run(directory)).isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(this::open)
                     .isInstanceOf(CorruptStoreException.class)
@@ -71,6 +74,26 @@ final class StoreTest {
             try (Store store = open()) {
                 assertThat(store.directory().id()).isNotEqualTo(id);
             }
+        }
+    }
+
+    @Test
+    void openFilesAreLostIfACopyTakesTheirPlaceButNotIfTheStoreReplacesThem() throws Exception {
+        try (Store store = open()) {
+            List<OpenFile> files = store.openFiles(directory);
+            store.directory().recordVoters(Membership.of(THREE));
+            assertThat(files).hasSize(4).noneMatch(OpenFile::isLost);
+
+            Files.write(directory.resolve("log/tail"), new byte[0]);
+            assertThat(files).filteredOn(OpenFile::isLost).hasSize(1);
+
+            for (OpenFile file : files) {
+                Files.move(
+                        Files.copy(file.path(), directory.resolve("copy")),
+                        file.path(),
+                        StandardCopyOption.ATOMIC_MOVE);
+            }
+            assertThat(files).allMatch(OpenFile::isLost);
         }
     }
 
