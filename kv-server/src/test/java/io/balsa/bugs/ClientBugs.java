@@ -41,6 +41,7 @@ final class ClientBugs {
                                 "client/LeaderElection.java",
                                 "                thread.interrupt();\n            }\n            notifyAll();",
                                 """
+                                    held.lease().interruptOnLoss(null);
                                     held.close();
                                     while (leader().map(Holder::fence).orElse(0L) == held.fence()) {}
                                     thread.interrupt();
