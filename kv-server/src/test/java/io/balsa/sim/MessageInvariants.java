@@ -75,10 +75,12 @@ final class MessageInvariants implements Checks {
 
     /**
      * Checks that the advertised log is durable. The candidate's own vote need not be durable until it becomes leader.
+     * A queued request is obsolete if the server has since stored entries of that term or a later one.
      */
     private static void checkRequestVote(SimulatedServer server, Message.RequestVote request) {
         require(
-                request.lastLog().equals(server.disk.last()),
+                request.lastLog().equals(server.disk.last())
+                        || server.disk.last().term() >= request.term(),
                 "DurableBeforeSend",
                 "%s advertises a log up to %s, but the disk ends at %s",
                 server.id,

@@ -92,9 +92,15 @@ final class Recovery {
                 "an idle cluster of %d sends %d messages a second",
                 simulation.members().size(),
                 simulation.messages() - messagesBefore);
+        checkStableLeader(leader, term);
+    }
+
+    /** A leader may hand over only if its removal, which was requested during the faults, has committed since. */
+    private void checkStableLeader(NodeId leader, long term) {
         require(
                 agreedLeader().equals(leader)
-                        && status(simulation.server(leader)).term() == term,
+                        ? status(simulation.server(leader)).term() == term
+                        : !simulation.committed.membership().contains(leader),
                 "StableLeader",
                 "%s led term %d, and no fault has happened since; now %s leads term %d",
                 leader,

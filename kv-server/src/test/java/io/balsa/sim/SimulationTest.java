@@ -70,6 +70,16 @@ class SimulationTest {
                 .containsKeys("recovery waited for replication", "chunk stored");
     }
 
+    @Test
+    void leaderHandsOverWhenItsRemovalCommitsAfterTheFaults() {
+        assertThat(FrozenRuns.run(950_002_096).counts()).containsKeys("write", "read");
+    }
+
+    @Test
+    void candidateMayFollowALeaderBeforeItsVoteRequestIsSent() {
+        assertThat(FrozenRuns.run(950_002_875).counts()).containsKeys("write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
