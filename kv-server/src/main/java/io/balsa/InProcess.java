@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
@@ -60,7 +61,7 @@ public final class InProcess implements AutoCloseable {
         InProcess server = new InProcess(config, memoryBytes);
         server.spawn("balsa-node", server::run);
         try {
-            server.started.join();
+            await(server.started);
             server.spawn("balsa-trim", () -> NativeHeap.trimDuringStartup(server.ending));
             return server;
         } catch (CompletionException failed) {
@@ -69,6 +70,14 @@ public final class InProcess implements AutoCloseable {
             }
             throw failed.getCause() instanceof RuntimeException unchecked ? unchecked : failed;
         }
+    }
+
+    /** Like {@code join}, which would throw in a full {@code ForkJoinPool} and leave the server running. */
+    private static void await(CompletableFuture<?> future) {
+        Semaphore done = new Semaphore(0);
+        var unused = future.whenComplete((result, failure) -> done.release());
+        done.acquireUninterruptibly();
+        future.join();
     }
 
     private void spawn(String name, Runnable task) {
@@ -167,7 +176,7 @@ public final class InProcess implements AutoCloseable {
     private void stop(Runnable how) {
         if (!ended.isDone()) {
             spawn("balsa-stop", how);
-            var unused = ended.exceptionally(failure -> false).join();
+            await(ended.exceptionally(failure -> false));
         }
     }
 }
