@@ -140,7 +140,8 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         out.println("Recover the server whose newest copy has the highest term, then the highest entry."
                 + " If a term is unknown, compare only the entries.");
-        out.println("Nothing was changed. Run again with --yes to create the single-server cluster " + cluster.id());
+        out.println("Nothing was changed. Run again with --yes to create a new single-server cluster."
+                + " That removes locks, leases and keys with a TTL, and raises the revision.");
     }
 
     /** Lists the directory's stores, and returns the newest. */
