@@ -323,8 +323,8 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Leaves the election. If this candidate is the leader, {@code held.isAlive()} turns false and its task is
      * interrupted. This method waits for the task to finish, and then resigns. Until then the lock is renewed, so the
-     * task's last fenced writes succeed. An interrupted thread does not wait, and a task that calls this method is
-     * neither interrupted nor awaited.
+     * task can still make fenced writes once it has cleared the interrupt. An interrupted thread does not wait, and a
+     * task that calls this method is neither interrupted nor awaited.
      */
     @Override
     public void close() {
