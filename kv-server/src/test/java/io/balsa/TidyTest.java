@@ -305,7 +305,7 @@ class TidyTest {
     void raftAndKvUseNoClockRandomnessOrHashOrdering() throws IOException {
         Pattern banned = Pattern.compile(
                 "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|Math\\.random|new Random\\("
-                        + "|ThreadLocalRandom|UUID\\.randomUUID|Thread\\.|Set\\.of\\(|Map\\.of\\(|HashMap|HashSet|Collectors\\.toSet");
+                        + "|ThreadLocalRandom|UUID\\.randomUUID|Thread\\.|Set\\.of\\(|Map\\.of\\(|\\bHashMap|HashSet|Collectors\\.toSet");
         assertThat(linesThatMatch(banned, "raft", "kv")).isEmpty();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *               with backoff while it fails
  * </pre>
  *
- * <p>The servers count the TTL from when they applied the renewal, and the client from when it sent it, which is
+ * <p>The servers count the TTL from when the leader logged the renewal, and the client from when it sent it, which is
  * earlier. The client therefore considers the lease lost before the servers expire it, even if the clock rates differ
  * by 10%.
  */

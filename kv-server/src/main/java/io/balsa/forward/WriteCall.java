@@ -14,7 +14,6 @@ import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
-import io.balsa.node.WriteWeight;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -65,7 +64,7 @@ final class WriteCall extends Call<WriteResult> {
             return super.cost();
         }
         int resultBytes = SMALL_RESULT_BYTES + returnedBytesMax(decoded);
-        boolean isLarge = Math.max(command.remaining(), resultBytes) > LARGE_BYTES || WriteWeight.isHeavy(decoded);
+        boolean isLarge = Math.max(command.remaining(), resultBytes) > LARGE_BYTES || decoded.isBulk();
         return new Cost(isLarge ? Traffic.LARGE : Traffic.SMALL, resultBytes);
     }
 
@@ -84,11 +83,8 @@ final class WriteCall extends Call<WriteResult> {
         long valueBytes = 0;
         int results = 0;
         for (TxnOperation operation : branch) {
-            boolean isSingle = operation instanceof TxnOperation.SingleKey
-                    || (operation instanceof TxnOperation.GetRange get
-                            && get.read().range().singleKey() != null);
             if (operation.returnsValues()) {
-                valueBytes += isSingle ? VALUE_BYTES_MAX : Command.Txn.RESULT_BYTES_MAX;
+                valueBytes += operation.hasOneKey() ? VALUE_BYTES_MAX : Command.Txn.RESULT_BYTES_MAX;
             }
             results += operation instanceof TxnOperation.Nested ? Command.Txn.TOTAL_ENTRIES_MAX : 1;
         }

@@ -37,6 +37,14 @@ public sealed interface Command
         return false;
     }
 
+    /** Returns whether applying the command may cost far more than a put does. Later writes may overtake such a command. */
+    default boolean isBulk() {
+        Command command = unwrapped();
+        return command instanceof DeleteRange
+                || command instanceof AccessCommand
+                || (command instanceof Txn txn && !txn.isSmall());
+    }
+
     /** Returns the oldest command version that supports every part of this command; see {@code CommandCodec}. */
     default int version() {
         return CommandVersions.INITIAL;
@@ -219,6 +227,8 @@ public sealed interface Command
         /** The maximum size of the keys and values in a transaction's result. */
         public static final int RESULT_BYTES_MAX = 2 << 20;
 
+        private static final int SMALL_ENTRIES_MAX = 8;
+
         public Txn {
             conditions = List.copyOf(conditions);
             then = List.copyOf(then);
@@ -277,6 +287,23 @@ public sealed interface Command
         /** Returns the operations of both branches, without descending into nested transactions. */
         public Stream<TxnOperation> operations() {
             return Stream.concat(then.stream(), otherwise.stream());
+        }
+
+        /** Returns whether this is a conditional write of a few single keys. */
+        private boolean isSmall() {
+            boolean isSmall = conditions.size() + Math.max(then.size(), otherwise.size()) <= SMALL_ENTRIES_MAX;
+            for (TxnCondition condition : conditions) {
+                isSmall = isSmall
+                        && (condition instanceof TxnCondition.SingleKey
+                                || condition.range().singleKey() != null);
+            }
+            for (TxnOperation operation : then) {
+                isSmall = isSmall && operation.hasOneKey() && !operation.returnsValues();
+            }
+            for (TxnOperation operation : otherwise) {
+                isSmall = isSmall && operation.hasOneKey();
+            }
+            return isSmall;
         }
 
         private static void checkWrittenOnce(String branch, List<TxnOperation> operations) {

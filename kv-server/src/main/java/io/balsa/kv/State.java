@@ -15,15 +15,6 @@ public interface State {
     /** Returns the value, or null if the key is absent. Neither array may be modified afterwards. */
     byte @Nullable [] get(byte[] key);
 
-    /**
-     * Returns about how many bytes {@link #get} would read, or 0 if the key is absent. The result depends on the
-     * storage, so no command's outcome may depend on it.
-     */
-    default long approximateBytes(byte[] key) {
-        byte[] value = get(key);
-        return value == null ? 0 : value.length;
-    }
-
     /** Sets the value. Neither array may be modified afterwards. */
     void put(byte[] key, byte[] value);
 

@@ -22,6 +22,12 @@ public sealed interface TxnOperation {
                 || (this instanceof Nested nested && nested.txn().operations().anyMatch(TxnOperation::returnsValues));
     }
 
+    default boolean hasOneKey() {
+        return this instanceof SingleKey
+                || (this instanceof GetRange get && get.read().range().singleKey() != null)
+                || (this instanceof DeleteRange delete && delete.range().singleKey() != null);
+    }
+
     sealed interface SingleKey extends TxnOperation {
         Key key();
     }

@@ -17,7 +17,6 @@ final class Applier {
     private final Raft raft;
     private final KvStateMachine stateMachine;
     private final PendingWrites writes;
-    private final WritePacer pacer;
     private final ReadyReads reads;
     private final AbandonedWaiters waiters;
     private final TurnBudget budget;
@@ -27,18 +26,10 @@ final class Applier {
     /** The outcome of the entry that is being applied, or null if it is a no-op or no entry is in progress. */
     private @Nullable Outcome outcome;
 
-    /**
-     * The work already spent on prefetching data for the next entry to apply, in previous iterations of the Raft loop.
-     */
-    private long earlierWork;
-
-    private long workBeforeEntry;
-
     Applier(
             Raft raft,
             KvStateMachine stateMachine,
             PendingWrites writes,
-            WritePacer pacer,
             ReadyReads reads,
             AbandonedWaiters waiters,
             TurnBudget budget,
@@ -46,7 +37,6 @@ final class Applier {
         this.raft = raft;
         this.stateMachine = stateMachine;
         this.writes = writes;
-        this.pacer = pacer;
         this.reads = reads;
         this.waiters = waiters;
         this.budget = budget;
@@ -61,6 +51,11 @@ final class Applier {
     /** Returns whether another loop iteration would make progress on the backlog of committed entries. */
     boolean hasWork() {
         return !backlog.isEmpty() && (stateMachine.isApplying() || canApply());
+    }
+
+    /** Returns whether applying has exhausted its budget of work or memory. */
+    boolean isBehind() {
+        return !backlog.isEmpty() || !budget.allowsApplying();
     }
 
     private boolean canApply() {
@@ -80,9 +75,7 @@ final class Applier {
             backlog.addAll(committed);
             long end = stateMachine.work() + budget.work();
             while (!backlog.isEmpty() && stateMachine.work() < end) {
-                workBeforeEntry = stateMachine.work();
                 if (!prepare(backlog.getFirst())) {
-                    earlierWork += stateMachine.work() - workBeforeEntry;
                     return;
                 }
                 outcome = begin(backlog.getFirst());
@@ -129,8 +122,6 @@ final class Applier {
 
     private void complete(LogEntry entry) {
         raft.digests().applied(entry.index(), stateMachine.stateHash());
-        pacer.applied(entry.index(), earlierWork + stateMachine.work() - workBeforeEntry);
-        earlierWork = 0;
         if (outcome instanceof Outcome.Waiting waiting) {
             waiters.queued(entry.command(), waiting.lease());
         }

@@ -5,6 +5,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.NodeId;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +55,27 @@ final class PendingWrites {
         while (!pending.isEmpty() && pending.getFirst().id.index() <= id.index()) {
             Pending write = pending.removeFirst();
             if (write.id.equals(id)) {
-                observer.applied(nowNanos - write.proposedAtNanos);
-                write.reply.accept(new WriteResult.Applied(outcome, id.index(), id.term()));
+                succeeded(write, outcome, nowNanos);
             } else {
                 notApplied(write, leader, id.term());
             }
         }
+    }
+
+    /** Completes the writes of committed entries whose outcomes are known before they are applied. */
+    void completeEarly(Map<EntryId, Outcome> outcomes, long nowNanos) {
+        pending.removeIf(write -> {
+            Outcome outcome = outcomes.get(write.id);
+            if (outcome != null) {
+                succeeded(write, outcome, nowNanos);
+            }
+            return outcome != null;
+        });
+    }
+
+    private void succeeded(Pending write, Outcome outcome, long nowNanos) {
+        observer.applied(nowNanos - write.proposedAtNanos);
+        write.reply.accept(new WriteResult.Applied(outcome, write.id.index(), write.id.term()));
     }
 
     /**

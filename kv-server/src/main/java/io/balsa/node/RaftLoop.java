@@ -54,6 +54,7 @@ public final class RaftLoop {
     private final PendingWrites writes;
     private final WriteAdmission admission;
     private final Applier applier;
+    private final EarlyRenewals renewals;
     private final ReadyReads readyReads;
     private final WaitingReads reads;
     private final LockWaits lockWaits;
@@ -114,11 +115,11 @@ public final class RaftLoop {
         this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
         this.proposals = new Proposals(raft, versions, leaseClock, stamper, stateMachine);
         this.writes = new PendingWrites(observer);
-        this.admission = new WriteAdmission(
-                raft, proposals, writes, observer, nanoClock, timeouts, budget, stateMachine.valueSizes());
+        this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
         AbandonedWaiters waiters = new AbandonedWaiters(stateMachine, proposals);
-        this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, waiters, budget, nanoClock);
+        this.applier = new Applier(raft, stateMachine, writes, readyReads, waiters, budget, nanoClock);
+        this.renewals = new EarlyRenewals(raft, stateMachine, writes);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.catchUp = new CatchUp(timeouts);
@@ -190,7 +191,8 @@ public final class RaftLoop {
         storage.prepare();
         trackLeader();
         observer.turn(nanoClock.getAsLong() - turn.startedAtNanos(), turn.inputs());
-        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
+        boolean hasBacklog =
+                applier.hasWork() || renewals.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
         return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
     }
 
@@ -262,6 +264,8 @@ public final class RaftLoop {
 
     private void applyAndServe(Ready ready) {
         applier.apply(ready.committed());
+        renewals.complete(nanoClock.getAsLong());
+        admission.pacer.endTurn(stateMachine.lastApplied(), applier.isBehind());
         if (raft.isLeader()) {
             catchUp.leaderCommitted(raft.commitIndex(), tick);
         }

@@ -3,7 +3,6 @@ package io.balsa.node;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
-import io.balsa.kv.machine.ValueSizes;
 import io.balsa.raft.MembershipChange;
 import io.balsa.raft.Proposal;
 import io.balsa.raft.Raft;
@@ -40,8 +39,7 @@ final class WriteAdmission implements IdempotentWrites.Listener {
             Observer observer,
             LongSupplier nanoClock,
             Timeouts timeouts,
-            TurnBudget budget,
-            ValueSizes valueSizes) {
+            TurnBudget budget) {
         this.raft = raft;
         this.proposals = proposals;
         this.writes = writes;
@@ -50,7 +48,7 @@ final class WriteAdmission implements IdempotentWrites.Listener {
         int electionTicks = timeouts.electionMillisMax() / Timeouts.TICK_MILLIS;
         this.heldWrites = new HeldWrites(proposals, electionTicks);
         this.idempotentWrites = new IdempotentWrites(proposals, electionTicks);
-        this.pacer = new WritePacer(raft, budget.work(), valueSizes, this::propose);
+        this.pacer = new WritePacer(raft, budget.work(), this::propose);
     }
 
     void add(ByteBuffer command, long since, int timeoutTicks, Consumer<WriteResult> reply) {
@@ -65,7 +63,6 @@ final class WriteAdmission implements IdempotentWrites.Listener {
     void proposeWaiting(KvStateMachine stateMachine) {
         heldWrites.propose(this::decided);
         idempotentWrites.decide(raft, stateMachine, tick, this);
-        pacer.proposed(tick);
     }
 
     void advance(int ticks) {

@@ -1,6 +1,9 @@
 package io.balsa.node;
 
-import io.balsa.kv.machine.ValueSizes;
+import io.balsa.kv.Command;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.raft.Raft;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -11,113 +14,138 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the rate at which writes enter the leader's log. It bounds the bytes that one iteration of the Raft loop must
- * flush, and the cost of the unapplied entries, which delay every later one. Writes beyond these limits are queued in
- * order, with two exceptions: lease renewals are never queued, and other writes may overtake {@link WriteWeight#isHeavy
- * heavy} ones. Used only by the Raft thread.
+ * Limits the writes that enter the leader's log: the bytes that one iteration of the Raft loop must flush, and the size
+ * and number of unapplied entries. Writes beyond these limits are queued in order, with two exceptions: lease renewals
+ * are never queued, and other writes may overtake {@linkplain Command#isBulk bulk} ones. Used only by the Raft thread.
  */
 final class WritePacer {
-    /**
-     * Limits the backlog of unapplied writes in the log to what this many iterations of the Raft loop can apply. The
-     * limit applies separately to cheap and to expensive writes.
-     */
-    private static final int WINDOW_TURNS = 8;
+    private static final long UNAPPLIED_BYTES_MAX = 8 << 20;
 
     /** A {@link WriteRequest} whose timeout has been converted to a deadline. */
     record Write(ByteBuffer command, long since, long deadlineTick, Consumer<WriteResult> reply) {}
 
-    private record Queued(Write write, int weight, boolean waited, long sequence, long expiryTick) {}
+    private record Queued(Write write, long sequence, long expiryTick) {}
 
-    private record Lane(ArrayDeque<Queued> queue, WriteWindow window) {
+    /** The writes that one loop iteration admitted, which are applied once {@code lastIndex} is. */
+    private record Group(long lastIndex, int writes) {}
+
+    /**
+     * A queue with a limit on its unapplied writes. While writes queue only because of the round trip to the followers,
+     * the limit doubles with each round trip, like a congestion window in slow start.
+     */
+    private static final class Lane {
+        final ArrayDeque<Queued> queue = new ArrayDeque<>();
+        final ArrayDeque<Group> groups = new ArrayDeque<>();
+        final int limitMin;
+        int limit;
+        int unapplied;
+        int admittedThisTurn;
+        boolean hasFallenBehind;
+
+        Lane(int limitMin) {
+            this.limitMin = limitMin;
+            this.limit = limitMin;
+        }
+
         long firstSequence() {
             return queue.isEmpty() ? Long.MAX_VALUE : queue.getFirst().sequence();
+        }
+
+        void endTurn(long lastIndex, long lastApplied, boolean isBehind) {
+            if (admittedThisTurn > 0) {
+                groups.add(new Group(lastIndex, admittedThisTurn));
+                admittedThisTurn = 0;
+            }
+            int applied = 0;
+            while (!groups.isEmpty() && groups.getFirst().lastIndex() <= lastApplied) {
+                applied += groups.remove().writes();
+            }
+            hasFallenBehind |= isBehind;
+            if (hasFallenBehind || (unapplied == applied && queue.isEmpty())) {
+                limit = limitMin;
+            } else if (unapplied >= limit) {
+                limit += applied;
+            }
+            unapplied -= applied;
+            hasFallenBehind &= applied == 0 && unapplied > 0;
         }
     }
 
     private final Raft raft;
     private final long turnBytesMax;
-    private final ValueSizes valueSizes;
     private final Consumer<Write> propose;
-    private final Lane light;
-    private final Lane heavy;
+
+    /** The Java client's largest batch enters the log at once. */
+    private final Lane ordinary = new Lane(512);
+
+    private final Lane bulk = new Lane(2);
     private long turnBytes;
     private long sequence;
-    private long term;
-    private long indexBeforeTurn;
-    private long tick;
 
-    WritePacer(Raft raft, long turnWork, ValueSizes valueSizes, Consumer<Write> propose) {
+    WritePacer(Raft raft, long turnBytesMax, Consumer<Write> propose) {
         this.raft = raft;
-        this.turnBytesMax = turnWork;
-        this.valueSizes = valueSizes;
+        this.turnBytesMax = turnBytesMax;
         this.propose = propose;
-        this.light = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
-        this.heavy = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
     }
 
     /** Proposes the write now or queues it. It is queued for at most half its timeout, to leave time for the commit. */
     void add(Write write, long tick) {
-        int weight = WriteWeight.of(write.command());
-        Lane lane = WriteWeight.isHeavy(weight) ? heavy : light;
-        if (weight == WriteWeight.NONE) {
+        Lane lane = laneOf(write.command());
+        if (lane == null) {
             propose.accept(write);
-        } else if (light.queue().isEmpty() && lane.queue().isEmpty() && turnBytes < turnBytesMax && hasCapacity(lane)) {
-            admit(lane, write, weight, false);
+        } else if (ordinary.queue.isEmpty() && lane.queue.isEmpty() && turnBytes < turnBytesMax && hasCapacity(lane)) {
+            admit(lane, write);
         } else {
-            // Waiting only for light writes reveals nothing about the cost of a heavy one.
-            boolean waited = !WriteWeight.isHeavy(weight) || !hasCapacity(lane);
-            lane.queue().add(new Queued(write, weight, waited, sequence++, (tick + write.deadlineTick()) / 2));
+            lane.queue.add(new Queued(write, sequence++, (tick + write.deadlineTick()) / 2));
+        }
+    }
+
+    /** Returns the command's lane, or null for a lease renewal. */
+    private @Nullable Lane laneOf(ByteBuffer encoded) {
+        try {
+            Command command = CommandCodec.decode(encoded).unwrapped();
+            return command instanceof LeaseCommand.KeepAlive ? null : command.isBulk() ? bulk : ordinary;
+        } catch (MalformedCommandException appliesNothing) {
+            return ordinary;
         }
     }
 
     void beginTurn() {
         turnBytes = 0;
-        indexBeforeTurn = raft.lastLog().index();
-        if (term != raft.currentTerm()) {
-            term = raft.currentTerm();
-            light.window().clear();
-            heavy.window().clear();
-        }
         for (Lane lane = next(); lane != null && turnBytes < turnBytesMax; lane = next()) {
-            Queued first = lane.queue().remove();
-            admit(lane, first.write(), first.weight(), first.waited());
+            admit(lane, lane.queue.remove().write());
         }
     }
 
     private @Nullable Lane next() {
-        if (heavy.firstSequence() < light.firstSequence() && hasCapacity(heavy)) {
-            return heavy;
+        if (bulk.firstSequence() < ordinary.firstSequence() && hasCapacity(bulk)) {
+            return bulk;
         }
-        return !light.queue().isEmpty() && hasCapacity(light) ? light : null;
+        return !ordinary.queue.isEmpty() && hasCapacity(ordinary) ? ordinary : null;
     }
 
     private boolean hasCapacity(Lane lane) {
-        return lane.window().hasCapacity() || !raft.isLeader();
+        return !raft.isLeader()
+                || (lane.unapplied < lane.limit && raft.replication().unappliedBytes() < UNAPPLIED_BYTES_MAX);
     }
 
-    private void admit(Lane lane, Write write, int weight, boolean waited) {
+    private void admit(Lane lane, Write write) {
         turnBytes += write.command().remaining();
-        if (raft.isLeader()) {
-            if (lane.window().needsSample(weight)) {
-                lane.window().sampled(valueSizes.of(write.command()), weight);
-            }
-            lane.window().add(write.command().remaining(), weight, waited);
-        }
+        lane.unapplied++;
+        lane.admittedThisTurn++;
         propose.accept(write);
     }
 
-    /** Records the log indexes of the writes that this loop iteration proposed. Called after its last proposal. */
-    void proposed(long now) {
-        tick = now;
-        long lastIndex = raft.lastLog().index();
-        light.window().proposed(indexBeforeTurn, lastIndex, tick);
-        heavy.window().proposed(indexBeforeTurn, lastIndex, tick);
-    }
-
-    /** Records the measured cost of applying the entry at {@code index}. */
-    void applied(long index, long work) {
-        light.window().applied(index, work, tick);
-        heavy.window().applied(index, work, tick);
+    /**
+     * Frees the capacity of applied writes. Called after a loop iteration has proposed and applied its entries.
+     *
+     * @param isBehind whether the committed entries exceeded the iteration's budget
+     */
+    void endTurn(long lastApplied, boolean isBehind) {
+        // Another leader may replace the entries of a former one, whose indexes would then never be reached.
+        long freedIndex = raft.isLeader() ? lastApplied : Long.MAX_VALUE;
+        ordinary.endTurn(raft.lastLog().index(), freedIndex, isBehind);
+        bulk.endTurn(raft.lastLog().index(), freedIndex, isBehind);
     }
 
     /** Returns whether the next loop iteration could propose a queued write. */
@@ -129,12 +157,12 @@ final class WritePacer {
     List<Write> takeExpired(long tick) {
         List<Write> expired = new ArrayList<>();
         Predicate<Queued> take = queued -> queued.expiryTick() <= tick && expired.add(queued.write());
-        light.queue().removeIf(take);
-        heavy.queue().removeIf(take);
+        ordinary.queue.removeIf(take);
+        bulk.queue.removeIf(take);
         return expired;
     }
 
     int size() {
-        return light.queue().size() + heavy.queue().size();
+        return ordinary.queue.size() + bulk.queue.size();
     }
 }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface WriteResult {
     /**
      * The write was committed and applied at {@code index} in {@code term}, although the state machine may have
-     * rejected it. For a retry that returns the outcome of an earlier attempt, {@code index} is 0.
+     * rejected it. For a retry that returns the outcome of an earlier attempt, {@code index} is 0. A lease renewal may
+     * complete before it is applied, with an earlier revision in its outcome.
      */
     record Applied(Outcome outcome, long index, long term) implements WriteResult {}
 

@@ -264,6 +264,11 @@ public final class Raft {
         return applyBytesMax > 0 && lastApplied < last ? log.read(lastApplied + 1, last, applyBytesMax) : List.of();
     }
 
+    /** Returns committed entries from {@code firstIndex} on, which must be committed and not compacted. */
+    public List<LogEntry> committedEntries(long firstIndex, long bytesMax) {
+        return log.read(firstIndex, commitIndex, bytesMax);
+    }
+
     /** Reports that the hard state and entries of the last {@link Ready} are durable. */
     public void written() {
         writtenHardState = hardState;

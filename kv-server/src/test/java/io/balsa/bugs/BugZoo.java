@@ -33,6 +33,7 @@ public final class BugZoo {
         bugs.addAll(LeaseBugs.all());
         bugs.addAll(WatchBugs.all());
         bugs.addAll(TtlBugs.all());
+        bugs.addAll(RenewalBugs.all());
         bugs.addAll(LockBugs.all());
         bugs.addAll(AccessBugs.all());
         bugs.addAll(UpgradeBugs.all());

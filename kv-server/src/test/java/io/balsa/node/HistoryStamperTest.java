@@ -51,6 +51,7 @@ final class HistoryStamperTest {
             Observer.NONE,
             () -> nanos,
             () -> wallMillis,
+            TurnBudget.DEFAULT,
             new NodeId(1));
 
     @BeforeEach

@@ -36,6 +36,7 @@ final class HistoryTurnsTest {
             Observer.NONE,
             System::nanoTime,
             () -> 0,
+            TurnBudget.DEFAULT,
             new NodeId(1));
     private final List<QueryResult> results = new ArrayList<>();
 

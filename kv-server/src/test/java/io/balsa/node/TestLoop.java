@@ -45,6 +45,7 @@ final class TestLoop {
                 observer,
                 nanoClock,
                 () -> 0,
+                TurnBudget.DEFAULT,
                 voters);
     }
 
@@ -57,6 +58,7 @@ final class TestLoop {
             Observer observer,
             LongSupplier nanoClock,
             LongSupplier wallClock,
+            TurnBudget budget,
             NodeId... voters) {
         Raft raft = new Raft(
                 voters[0],
@@ -80,7 +82,7 @@ final class TestLoop {
                 nanoClock,
                 wallClock,
                 Timeouts.LAN,
-                TurnBudget.DEFAULT,
+                budget,
                 1);
     }
 }

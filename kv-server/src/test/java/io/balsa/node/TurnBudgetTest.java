@@ -27,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No turn does much more than its budget, and what waits gets the result that it would have had without a budget. */
@@ -218,7 +217,7 @@ final class TurnBudgetTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 10})
-    void burstOfLargeTransactionsEntersTheLogOneAtATime(int earlierPuts) {
+    void burstOfLargeTransactionsEntersTheLogTwoAtATime(int earlierPuts) {
         fill();
         run(List.of(write(new Command.Txn(List.of(), List.of(), List.of())))); // Activates the command version.
         written.clear();
@@ -232,45 +231,24 @@ final class TurnBudgetTest {
 
         for (boolean more = loop.turn(inputs); more; more = loop.turn(List.of())) {
             assertThat(log.last().index() - Math.max(lastPut, machine.lastApplied()))
-                    .as("transactions that a lease renewal would wait for")
-                    .isLessThanOrEqualTo(1);
+                    .as("transactions that a put would wait for")
+                    .isLessThanOrEqualTo(2);
         }
 
         assertThat(outcomes()).hasSameSizeAs(inputs);
     }
 
-    static List<Command> smallCommandsThatReadALargeValue() {
-        Key key = Key.of("k0");
-        Precondition failing = new Precondition.ModRevision(1_000);
-        Command.Txn txn = new Command.Txn(
-                List.of(new TxnCondition.FieldIs(key, TxnCondition.Field.VERSION, 1)), List.of(), List.of());
-        return List.of(
-                new Command.Delete(key, failing, false),
-                new Command.Put(key, ByteBuffer.allocate(1), failing, false),
-                txn,
-                new Command.Txn(List.of(), List.of(new TxnOperation.Nested(txn)), List.of()));
-    }
-
-    @ParameterizedTest
-    @MethodSource("smallCommandsThatReadALargeValue")
-    void burstOfWritesToLargeValuesDoesNotFillTheLog(Command command) {
-        fill();
-        run(List.of(write(command))); // Activates the command version.
-        for (int earlierPuts : new int[] {0, 2_000}) {
-            IntStream.range(0, 30).forEach(i -> run(List.of(write(smallPut("cheap"))))); // Lowers the estimate.
-            written.clear();
-            long lastPut = log.last().index() + earlierPuts;
-            List<Input> inputs = new ArrayList<>(Collections.nCopies(earlierPuts, write(smallPut("cheap"))));
-            inputs.addAll(Collections.nCopies(1_024, write(command)));
-
-            for (boolean more = loop.turn(inputs); more; more = loop.turn(List.of())) {
-                assertThat(log.last().index() - Math.max(lastPut, machine.lastApplied()))
-                        .as("writes that a lease renewal would wait for, after %d small puts", earlierPuts)
-                        .isLessThanOrEqualTo(64);
-            }
-
-            assertThat(outcomes()).hasSameSizeAs(inputs);
+    @Test
+    void cheapBulkWritesDoubleWithEachCommit() {
+        int turns = 1;
+        for (boolean more = loop.turn(Collections.nCopies(1_000, write(new Command.DeleteRange(ALL, 1))));
+                more;
+                turns++) {
+            more = loop.turn(List.of());
         }
+
+        assertThat(outcomes()).hasSize(1_000);
+        assertThat(turns).isLessThanOrEqualTo(20);
     }
 
     @Test
@@ -312,7 +290,7 @@ final class TurnBudgetTest {
 
         assertThat(log.last().index() - machine.lastApplied())
                 .as("unapplied entries")
-                .isLessThan(40);
+                .isLessThanOrEqualTo(512);
         assertThat(written)
                 .filteredOn(result ->
                         result instanceof WriteResult.NotApplied rejected && rejected.reason() == Refusal.BUSY)

@@ -2,10 +2,12 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
+import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -66,6 +68,11 @@ final class CommittedLog {
         return log.get((int) index - 1).entry();
     }
 
+    @Nullable
+    Outcome outcome(long index) {
+        return log.get((int) index - 1).outcome();
+    }
+
     /** Returns the store's revision after the last committed entry. */
     long revision() {
         return (long) keysAtRevision.size() - 1;
@@ -109,7 +116,7 @@ final class CommittedLog {
         if (outcome != null && outcome.revision() == revision() + 1) {
             recordKeys();
         }
-        if (outcome instanceof Outcome.HistoryChanged && isStamp(entry)) {
+        if (outcome instanceof Outcome.HistoryChanged && commandOf(entry) instanceof HistoryCommand.Stamp) {
             termOfLastStamp = entry.term();
         }
         require(
@@ -120,11 +127,11 @@ final class CommittedLog {
                 termOfLastStamp);
     }
 
-    private static boolean isStamp(LogEntry entry) {
+    private static @Nullable Command commandOf(LogEntry entry) {
         try {
-            return CommandCodec.decode(entry.command()) instanceof HistoryCommand.Stamp;
+            return CommandCodec.decode(entry.command()).unwrapped();
         } catch (MalformedCommandException malformed) {
-            return false;
+            return null;
         }
     }
 
@@ -180,12 +187,20 @@ final class CommittedLog {
                 proposed.id(),
                 committed.entry().id());
         require(
-                Reference.predictable(outcome).equals(committed.outcome()),
+                Reference.predictable(outcome).equals(committed.outcome()) || isEarlyRenewal(committed, outcome),
                 "OutcomesFollowTheLog",
                 "%s gave %s instead of %s",
                 proposed.id(),
                 outcome,
                 committed.outcome());
+    }
+
+    /** Returns whether the outcome of a renewal differs only by an earlier revision. */
+    private static boolean isEarlyRenewal(Committed committed, Outcome outcome) {
+        return commandOf(committed.entry()) instanceof LeaseCommand.KeepAlive
+                && committed.outcome() instanceof Outcome.Granted expected
+                && outcome.revision() < expected.revision()
+                && outcome.equals(new Outcome.Granted(outcome.revision(), expected.lease(), expected.ttlMillis()));
     }
 
     /** Checks a read result against the model at the result's revision. */

@@ -41,7 +41,10 @@ enum Feature {
     SLOW_SERVERS,
 
     /** A follower loses the end of its log; see {@link LogLosses}. */
-    LOG_LOSS;
+    LOG_LOSS,
+
+    /** The leader stops applying entries while leases are renewed; see {@link Backlogs}. */
+    BACKLOGS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

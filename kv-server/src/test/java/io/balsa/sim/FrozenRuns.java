@@ -25,7 +25,8 @@ public final class FrozenRuns {
             Map.entry(Feature.SLOW_SERVERS, 160_000_000L),
             Map.entry(Feature.LOG_LOSS, 160_000_000L),
             Map.entry(Feature.REVISION_ADVANCE, 160_000_000L),
-            Map.entry(Feature.NO_OPERATOR_USER, 160_000_000L));
+            Map.entry(Feature.NO_OPERATOR_USER, 160_000_000L),
+            Map.entry(Feature.BACKLOGS, 960_000_000L));
 
     private FrozenRuns() {}
 

@@ -447,6 +447,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 return;
             }
             simulation.checks.turnEnded(this, running, true);
+            simulation.backlogs.turnEnded(this, running);
             running.freeAtMicros = now + turnMicros;
         }
         boolean busy = running.hasMoreWork || !running.inbox.isEmpty();

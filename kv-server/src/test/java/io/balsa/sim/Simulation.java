@@ -61,6 +61,7 @@ public final class Simulation {
     final Checks checks;
     final Divergences divergences;
     final LogLosses logLosses;
+    final Backlogs backlogs;
     final Ledger ledger;
 
     /** Whether {@link #checks} are disabled, so that only behavior visible to clients and operators is checked. */
@@ -121,6 +122,7 @@ public final class Simulation {
         ledger = new Ledger(knownKeys);
         divergences = new Divergences(this, new SplittableRandom(37 * seed));
         logLosses = new LogLosses(this);
+        backlogs = new Backlogs(this);
         history = new History(() -> scheduler.nowMicros() / 1_000);
         generations = new int[faults.keys];
         uncertainWrites = new int[faults.keys];
@@ -195,6 +197,7 @@ public final class Simulation {
             }
             new FaultInjector(this, random.split()).start();
             divergences.start();
+            backlogs.start();
             Handovers handovers = new Handovers(this);
             handovers.start();
             scheduler.runUntil(FAULTS_MICROS);

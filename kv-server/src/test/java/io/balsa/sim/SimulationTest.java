@@ -41,6 +41,7 @@ class SimulationTest {
                         "operator user removed",
                         "read overtaken by a write",
                         "lost log repaired",
+                        "renewal completed early",
                         "long key");
     }
 

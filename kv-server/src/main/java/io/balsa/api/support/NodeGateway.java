@@ -12,7 +12,6 @@ import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
-import io.balsa.node.WriteWeight;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -50,7 +49,7 @@ public final class NodeGateway {
         ByteBuffer encoded =
                 CommandCodec.encode(id == null ? fenced : new Command.Idempotent(IdempotencyKeys.parse(id), fenced));
         exchange.delegate();
-        if (exchange.wantsForwarding() || WriteWeight.isHeavy(command)) {
+        if (exchange.wantsForwarding() || command.isBulk()) {
             exchange.pausePipeline(); // A pipelined write could overtake this one.
         }
         long since = id == null ? WriteRequest.NO_SINCE : exchange.head().idempotencySince();

@@ -142,9 +142,7 @@ public final class KvStateMachine {
         Outcome outcome;
         try {
             Command decoded = CommandCodec.decode(command);
-            outcome = access.current().isAuthEnabled()
-                            && !(decoded instanceof Command.Authenticated)
-                            && !decoded.isProposedByLeader()
+            outcome = lacksCaller(decoded)
                     ? new Outcome.Denied(revision.last(), false)
                     : decoded.accept(new Dispatcher(command, null));
         } catch (MalformedCommandException malformed) {
@@ -167,8 +165,8 @@ public final class KvStateMachine {
         return readAhead.proceed(command, workMax);
     }
 
-    public ValueSizes valueSizes() {
-        return new ValueSizes(state);
+    public RenewalForecast renewalForecast() {
+        return new RenewalForecast(state, pending, leaseTable, access, rules, revision, this::isPermitted);
     }
 
     /** Returns whether an entry is partly applied. Until it completes, no key may be read and no entry applied. */
@@ -194,6 +192,16 @@ public final class KvStateMachine {
     public long work() {
         // The state's own count must omit skipped records, because it limits the past reads of transactions.
         return state.work() + SKIPPED_RECORD_WORK * state.skippedRecords();
+    }
+
+    private boolean lacksCaller(Command command) {
+        return access.current().isAuthEnabled()
+                && !(command instanceof Command.Authenticated)
+                && !command.isProposedByLeader();
+    }
+
+    private boolean isPermitted(Command command) {
+        return command instanceof Command.Authenticated by ? denial(by) == null : !lacksCaller(command);
     }
 
     /** Returns a denial if the caller is not authorized for the command, and otherwise null. */

@@ -34,11 +34,6 @@ final class MeteredState implements State {
     }
 
     @Override
-    public long approximateBytes(byte[] key) {
-        return state.approximateBytes(key);
-    }
-
-    @Override
     public void put(byte[] key, byte[] value) {
         work += RECORD_WORK + excess(key) + value.length;
         state.put(key, value);

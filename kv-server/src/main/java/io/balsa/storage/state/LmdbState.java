@@ -176,12 +176,6 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     @Override
-    public long approximateBytes(byte[] key) {
-        checkOpen();
-        return active.contains(key) ? active.recordBytes(key) : checkpointedBytes(key);
-    }
-
-    @Override
     public void put(byte[] key, byte[] value) {
         change(key, value);
     }

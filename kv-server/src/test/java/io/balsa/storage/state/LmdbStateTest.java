@@ -91,21 +91,6 @@ final class LmdbStateTest {
     }
 
     @Test
-    void approximateSizeFollowsAValueThroughCheckpointsAndChanges() {
-        LmdbState state = open(LARGE);
-        assertThat(state.approximateBytes(bytes("a"))).isZero();
-        state.put(bytes("a"), new byte[1_000_000]);
-        assertThat(state.approximateBytes(bytes("a"))).isBetween(1_000_000L, 1_000_064L);
-        state.applied(1);
-        state.checkpoint();
-        assertThat(state.approximateBytes(bytes("a"))).isBetween(1_000_000L, 1_000_064L);
-        state.put(bytes("a"), new byte[100]);
-        assertThat(state.approximateBytes(bytes("a"))).isBetween(100L, 164L);
-        state.remove(bytes("a"));
-        assertThat(state.approximateBytes(bytes("a"))).isZero();
-    }
-
-    @Test
     void cleanCloseWritesACheckpoint() {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));

@@ -27,11 +27,6 @@ record Case(
         boolean atFollower) {
     enum Kind {
         SMALL_RESPONSE,
-        /**
-         * A small response to a write that reads over 100 MiB in a single log entry. A renewal must wait for the whole
-         * entry, so the bystander uses {@link Bystander#SATURATED_TTL}.
-         */
-        SLOW_ENTRY,
         /** Also tried with slow and stalled readers. */
         LARGE_RESPONSE,
         /** Like a large response, but the client disconnects after one value. */

@@ -1,7 +1,6 @@
 package io.balsa.tools.limits;
 
 import static io.balsa.tools.limits.Case.Kind.LARGE_RESPONSE;
-import static io.balsa.tools.limits.Case.Kind.SLOW_ENTRY;
 import static io.balsa.tools.limits.Case.Kind.STREAM;
 
 import io.balsa.api.batch.BinaryBodies;
@@ -139,8 +138,7 @@ public final class Cases {
                 Case.of("POST /v1/txn", "get", "/v1/txn").withBody(txnOfGets(1)).as(LARGE_RESPONSE),
                 Case.of("POST /v1/txn", "128 conditions", "/v1/txn")
                         .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
-                                + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}")
-                        .as(SLOW_ENTRY));
+                                + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}"));
     }
 
     private static List<Case> leasesAndLocks(long lease) {
@@ -285,9 +283,8 @@ public final class Cases {
                 Case.of("POST /v1/txn", "128 conditions and deletes", "/v1/txn")
                         .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(172 + i) + "\",\"exists\":true}")
                                 + ",\"then\":" + array(128, i -> "{\"delete\":{\"key\":\"" + large(50 + i) + "\"}}")
-                                + "}")
-                        .as(SLOW_ENTRY),
-                Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/").as(SLOW_ENTRY),
+                                + "}"),
+                Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/"),
                 Case.of("DELETE /v1/leases/{id}", "10,000 keys", "/v1/leases/" + lease)
                         .expecting("200|404 .*"),
                 Case.of("DELETE /v1/kv", "10,000 keys each", client -> "/v1/kv?prefix=small/" + client % 10));

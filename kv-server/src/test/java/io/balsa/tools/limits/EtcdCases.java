@@ -2,7 +2,6 @@ package io.balsa.tools.limits;
 
 import static io.balsa.tools.limits.Case.Kind.FINITE_STREAM;
 import static io.balsa.tools.limits.Case.Kind.LARGE_RESPONSE;
-import static io.balsa.tools.limits.Case.Kind.SLOW_ENTRY;
 import static io.balsa.tools.limits.Case.Kind.STREAM;
 
 import io.balsa.client.BalsaClient;
@@ -155,9 +154,7 @@ final class EtcdCases {
         return List.of(
                 of("kv/deleterange", "delete 10,000 keys with previous values")
                         .withBody(client -> "{" + prefix("small/" + client % 10) + ",\"prev_kv\":true}"),
-                of("kv/deleterange", "delete large values")
-                        .withBody("{" + prefix("large/") + "}")
-                        .as(SLOW_ENTRY),
+                of("kv/deleterange", "delete large values").withBody("{" + prefix("large/") + "}"),
                 of("lease/revoke", "revoke 10,000 keys")
                         .withBody("{\"ID\":" + LEASE + "}")
                         .expecting("200|404 .*"));

@@ -5,7 +5,6 @@ import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
 import io.balsa.client.ElectionInfo;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -124,14 +123,6 @@ public final class LimitsSuite {
         Bystander bystander = new Bystander(cluster.connect());
         try {
             for (Case request : cases) {
-                if (request.kind() == Case.Kind.SLOW_ENTRY) {
-                    bystander.close();
-                    bystander = new Bystander(cluster.connect(), Bystander.SATURATED_TTL, Duration.ofMillis(10));
-                    boolean unused = measure(request, Crowd.Pace.FAST, bystander);
-                    bystander.close();
-                    bystander = new Bystander(cluster.connect());
-                    continue;
-                }
                 for (Crowd.Pace pace : request.kind() == Case.Kind.SMALL_RESPONSE ? List.of(Crowd.Pace.FAST) : paces) {
                     if (!measure(request, pace, bystander)) {
                         bystander.close();

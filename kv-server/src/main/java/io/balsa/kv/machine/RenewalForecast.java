@@ -1,0 +1,195 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.State;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the committed entries that are not applied yet, and finds the lease renewals among them that are certain to
+ * succeed. It changes no state. Owned by the state machine's thread.
+ *
+ * <p>A lease ends only by expiry, by revocation, or with its last key if a put created it. A caller loses the right to
+ * renew it only by a change of access, or when another user attaches a key that the caller may not write. A renewal that
+ * would succeed in the applied state therefore succeeds at its own index, unless an entry in between does one of these.
+ */
+public final class RenewalForecast {
+    /** What the examined entries do to one lease. An index is 0 if there is no such entry. */
+    private static final class Effects {
+        long lastIndex;
+        long renewedDeadline;
+        long revokeIndex;
+        long attachIndex;
+        Credential attacher = Credential.ANONYMOUS;
+
+        /** The last attachment by any caller but {@link #attacher}. */
+        long otherAttachIndex;
+    }
+
+    private static final Effects NO_EFFECTS = new Effects();
+
+    private final State state;
+    private final PendingSteps pending;
+    private final LeaseTable leases;
+    private final AccessTable access;
+    private final VersionRules rules;
+    private final Revision revision;
+    private final Predicate<Command> isPermitted;
+
+    /** By lease ID, in the order of {@link Effects#lastIndex}. */
+    private final Map<Long, Effects> effects = new LinkedHashMap<>();
+
+    private long examinedIndex;
+    private long accessChangeIndex;
+
+    /** The lease clock after the last examined entry. */
+    private long clock;
+
+    RenewalForecast(
+            State state,
+            PendingSteps pending,
+            LeaseTable leases,
+            AccessTable access,
+            VersionRules rules,
+            Revision revision,
+            Predicate<Command> isPermitted) {
+        this.state = state;
+        this.pending = pending;
+        this.leases = leases;
+        this.access = access;
+        this.rules = rules;
+        this.revision = revision;
+        this.isPermitted = isPermitted;
+    }
+
+    /** Returns the index of the entry to pass to {@link #examine} or {@link #skip} next. */
+    public long nextIndex() {
+        return Math.max(examinedIndex, state.lastApplied()) + 1;
+    }
+
+    /** Passes an entry that has no command. */
+    public void skip() {
+        if (examinedIndex <= state.lastApplied()) {
+            clock = leases.now();
+        }
+        examinedIndex = nextIndex();
+        Iterator<Effects> oldest = effects.values().iterator();
+        while (oldest.hasNext() && isApplied(oldest.next().lastIndex)) {
+            oldest.remove();
+        }
+    }
+
+    /**
+     * Examines the command of the next entry.
+     *
+     * @return its outcome if it is a renewal that is certain to succeed, and otherwise null. The revision in the outcome
+     *     is that of the applied state
+     */
+    public @Nullable Outcome examine(ByteBuffer encoded) {
+        skip();
+        Command command;
+        try {
+            command = CommandCodec.decode(encoded);
+        } catch (MalformedCommandException changesNothing) {
+            return null;
+        }
+        Command inner = command.unwrapped();
+        Credential caller = command instanceof Command.Authenticated by ? by.caller() : Credential.ANONYMOUS;
+        if (inner instanceof LeaseCommand.KeepAlive renewal) {
+            // With an idempotency key, the outcome may be that of another command.
+            return CommandCodec.idempotencyKey(encoded) == null ? renew(command, caller, renewal) : null;
+        } else if (inner instanceof LeaseCommand.Elapsed elapsed) {
+            boolean hasBegun = !pending.isEmpty() && isApplied(examinedIndex - 1);
+            clock += hasBegun ? 0 : elapsed.millis();
+        } else if (inner instanceof LeaseCommand.Revoke revoke) {
+            Effects revoked = change(revoke.lease());
+            revoked.revokeIndex = examinedIndex;
+            revoked.renewedDeadline = 0; // An etcd client may grant another lease with this ID.
+        } else if (inner instanceof AccessCommand) {
+            accessChangeIndex = examinedIndex;
+        } else if (command instanceof Command.Authenticated by) {
+            noteAttachments(by.command(), caller);
+        }
+        return null;
+    }
+
+    private @Nullable Outcome renew(Command command, Credential caller, LeaseCommand.KeepAlive renewal) {
+        StoredLease lease = leases.findAlive(renewal.lease(), renewal.kind());
+        Effects earlier = effects.getOrDefault(renewal.lease(), NO_EFFECTS);
+        if (lease == null
+                || mayEnd(lease, earlier)
+                || mayLosePermission(caller, earlier)
+                || !isPermitted.test(command)) {
+            return null;
+        }
+        change(lease.id()).renewedDeadline = leases.deadline(clock - leases.now() + lease.ttlMillis());
+        return new Outcome.Granted(revision.last(), lease.id(), lease.ttlMillis());
+    }
+
+    private boolean mayEnd(StoredLease lease, Effects earlier) {
+        // A waiter that acquires its lock keeps only one TTL of its deadline.
+        long storedDeadline = Math.min(lease.deadline(), leases.deadline(lease.ttlMillis()));
+        return Math.max(storedDeadline, earlier.renewedDeadline) <= clock
+                || !isApplied(earlier.revokeIndex)
+                || lease.createdForKey();
+    }
+
+    private boolean mayLosePermission(Credential caller, Effects earlier) {
+        long foreignAttachIndex = caller.equals(earlier.attacher) ? earlier.otherAttachIndex : earlier.attachIndex;
+        // A membership entry may start the corrected rules, which are stricter.
+        return !isApplied(accessChangeIndex)
+                || (access.current().isAuthEnabled() && (!isApplied(foreignAttachIndex) || !rules.corrected()));
+    }
+
+    private void noteAttachments(Command command, Credential caller) {
+        if (command instanceof Command.Idempotent idempotent) {
+            noteAttachments(idempotent.command(), caller);
+        } else if (command instanceof Command.Fenced fenced) {
+            noteAttachments(fenced.command(), caller);
+        } else if (command instanceof Command.WithLease put) {
+            noteAttachment(put.lease(), caller);
+        } else if (command instanceof Command.Txn txn) {
+            txn.operations().forEach(operation -> {
+                if (operation instanceof TxnOperation.Put put) {
+                    noteAttachment(put.lease(), caller);
+                } else if (operation instanceof TxnOperation.Update update && update.lease() != null) {
+                    noteAttachment(update.lease(), caller);
+                } else if (operation instanceof TxnOperation.Nested nested) {
+                    noteAttachments(nested.txn(), caller);
+                }
+            });
+        }
+    }
+
+    private void noteAttachment(long lease, Credential caller) {
+        Effects attached = change(lease);
+        if (!caller.equals(attached.attacher)) {
+            attached.otherAttachIndex = attached.attachIndex;
+            attached.attacher = caller;
+        }
+        attached.attachIndex = examinedIndex;
+    }
+
+    private Effects change(long lease) {
+        Effects changed = Objects.requireNonNullElseGet(effects.remove(lease), Effects::new);
+        changed.lastIndex = examinedIndex;
+        effects.put(lease, changed);
+        return changed;
+    }
+
+    private boolean isApplied(long index) {
+        return index <= state.lastApplied();
+    }
+}
