@@ -222,7 +222,7 @@ final class Leader extends RaftRole {
             } else {
                 snapshots.send(peer, progress);
             }
-            if (!sent && (heartbeat || newRound)) {
+            if (!sent && (heartbeat || newRound || progress.awaitsCommitIndex())) {
                 appendEntries(peer, heartbeatIndex(progress), List.of());
             }
         }
@@ -277,6 +277,7 @@ final class Leader extends RaftRole {
     }
 
     private void appendEntries(NodeId peer, long prevIndex, List<LogEntry> entries) {
+        progressOf(peer).commitIndexSent(raft.commitIndex());
         raft.sendBeforeWrite(
                 peer,
                 new Message.AppendEntries(
@@ -433,6 +434,8 @@ final class Leader extends RaftRole {
         PendingReads.Read read = new PendingReads.Read(from, id, raft.commitIndex());
         if (!hasCommittedInCurrentTerm()) {
             readsBeforeFirstCommit.add(read); // Our commit index may still be out of date (§8).
+        } else if (confirmedRound(from) == Long.MAX_VALUE) {
+            respond(read);
         } else {
             reads.add(read);
         }
@@ -455,14 +458,38 @@ final class Leader extends RaftRole {
         if (reads.isEmpty()) {
             return;
         }
-        long confirmedRound = majorityReached(reads.round(), progress -> progress.ackedRound);
-        for (PendingReads.Read read : reads.confirmed(confirmedRound)) {
-            if (read.from().equals(raft.self())) {
-                raft.readConfirmed(read.id(), read.readIndex());
-            } else {
-                raft.sendForRead(
-                        read.from(), new Message.ReadIndexReply(raft.currentTerm(), read.id(), read.readIndex()));
-            }
+        for (PendingReads.Read read : reads.confirmed(this::confirmedRound)) {
+            respond(read);
+        }
+    }
+
+    /**
+     * Returns the last heartbeat round that a majority has acknowledged, counting the requester of a read as having
+     * acknowledged all. With three voters, a follower's read thus needs no round.
+     *
+     * <p>An acknowledgement shows that a voter was still in this term after the read began. A majority of such voters
+     * overlaps every majority that could have elected a later leader, so none had committed anything by then. The
+     * request shows the same of its sender: it was created after its reads began, and {@link Raft#step} delivers it only
+     * if it has this term and comes from the disk that holds the member's votes. A delay or a duplicate changes none of
+     * that. A learner, a follower that has lost entries and a leader that is being removed do not count.
+     */
+    private long confirmedRound(NodeId requester) {
+        Progress sender = peers.get(requester);
+        return majorityReached(
+                Long.MAX_VALUE,
+                progress ->
+                        progress == sender && !progress.logLoss.isConfirmed() ? Long.MAX_VALUE : progress.ackedRound);
+    }
+
+    private void respond(PendingReads.Read read) {
+        if (read.from().equals(raft.self())) {
+            raft.readConfirmed(read.id(), read.readIndex());
+            return;
+        }
+        raft.sendForRead(read.from(), new Message.ReadIndexReply(raft.currentTerm(), read.id(), read.readIndex()));
+        Progress progress = peers.get(read.from());
+        if (progress != null) {
+            progress.readIndexSent(read.readIndex());
         }
     }
 

@@ -14,14 +14,15 @@ public sealed interface Message {
     void deliverTo(Handler handler, NodeId from);
 
     /**
-     * Returns whether this is a response to a vote, pre-vote or replication request. Such a response depends on the
-     * sender's disk, so it counts only if it comes from the data directory recorded in the membership.
+     * Returns whether this message counts towards a quorum. Such a message depends on the sender's disk, so it
+     * counts only if it comes from the data directory recorded in the membership.
      */
     default boolean dependsOnSenderDisk() {
         return this instanceof AppendEntriesReply
                 || this instanceof PreVoteReply
                 || this instanceof RequestVoteReply
-                || this instanceof InstallSnapshotReply;
+                || this instanceof InstallSnapshotReply
+                || this instanceof ReadIndex;
     }
 
     /** Asks whether the recipient would vote for the sender in {@code term}. Changes no term or vote (thesis §9.6). */

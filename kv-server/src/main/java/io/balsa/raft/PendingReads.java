@@ -3,6 +3,7 @@ package io.balsa.raft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * The leader's linearizable reads that await confirmation (thesis §6.4). A read records the commit index when it
@@ -48,10 +49,12 @@ final class PendingReads {
         roundWanted = false;
     }
 
-    /** Removes and returns the reads that are confirmed once a majority has acknowledged {@code confirmedRound}. */
-    List<Read> confirmed(long confirmedRound) {
+    /** Removes and returns the confirmed reads, given the last round that is confirmed for each requester. */
+    List<Read> confirmed(ToLongFunction<NodeId> confirmedRound) {
         List<Read> confirmed = new ArrayList<>();
-        while (!waiting.isEmpty() && waiting.peek().round() <= confirmedRound) {
+        while (!waiting.isEmpty()
+                && waiting.peek().round()
+                        <= confirmedRound.applyAsLong(waiting.peek().read().from())) {
             confirmed.add(waiting.remove().read());
         }
         return confirmed;

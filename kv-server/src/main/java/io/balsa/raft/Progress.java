@@ -17,6 +17,8 @@ final class Progress {
     private final RaftConfig config;
     private final ArrayDeque<Sent> window = new ArrayDeque<>();
     private long windowBytes;
+    private long sentCommitIndex;
+    private long sentReadIndex;
 
     final LogLossDetector logLoss = new LogLossDetector();
 
@@ -96,6 +98,19 @@ final class Progress {
         }
         EntryId lastIncluded = transfer == null ? null : transfer.lastIncluded();
         return lastIncluded == null ? lastCompacted.index() : lastIncluded.index();
+    }
+
+    void commitIndexSent(long commitIndex) {
+        sentCommitIndex = commitIndex;
+    }
+
+    void readIndexSent(long readIndex) {
+        sentReadIndex = Math.max(sentReadIndex, readIndex);
+    }
+
+    /** Returns whether the follower cannot serve a read until it learns that the read's index is committed. */
+    boolean awaitsCommitIndex() {
+        return sentCommitIndex < sentReadIndex;
     }
 
     void sent(long lastIndex, long bytes) {

@@ -136,8 +136,8 @@ public final class Raft {
      * membership lists. Such a response must not count: the member's original disk may have voted differently, or held
      * entries that the new one lacks.
      *
-     * <p>Only responses are checked. Requests are processed even if their sender is not in this server's membership yet
-     * (thesis §4.1).
+     * <p>A read request counts as an acknowledgement. Other requests are processed even if their sender is not in this
+     * server's membership yet (thesis §4.1).
      */
     private boolean isFromUnknownDisk(Envelope envelope) {
         Message message = envelope.message();

@@ -20,6 +20,7 @@ public final class BugZoo {
         bugs.addAll(replication());
         bugs.addAll(commits());
         bugs.addAll(reads());
+        bugs.addAll(FollowerReadBugs.all());
         bugs.addAll(liveness());
         bugs.addAll(limits());
         bugs.addAll(responses());
@@ -223,9 +224,13 @@ public final class BugZoo {
                                 "        } else {\n            reads.add(read);",
                                 "        } else if (from.equals(raft.self())) { raft.readConfirmed(id, read.readIndex());"
                                         + " } else { reads.add(read);"),
-                simulated("a heartbeat from before the read confirms it", "9, 26", "ReadsAreFresh", "ReadIndexIsFresh")
+                simulated(
+                                "a heartbeat from before the read confirms it",
+                                "9, 26",
+                                "ReadsAreFresh",
+                                "ReadIndexIsFresh",
+                                "ReadsHaveAQuorum")
                         .within(300)
-                        .from(95)
                         .by("raft/PendingReads.java", "new Waiting(read, round + 1)", "new Waiting(read, round)"),
                 scripted(
                                 "a rejection in a new term confirms a read from an old term",

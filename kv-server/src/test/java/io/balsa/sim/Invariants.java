@@ -44,6 +44,7 @@ final class Invariants implements Checks {
 
     private final Simulation simulation;
     private final MessageInvariants messages;
+    private final ReadInvariants reads;
     private final MembershipInvariants memberships;
     private final Map<NodeId, Observation> observations = new TreeMap<>();
     private final TreeMap<Long, NodeId> leaderOfTerm = new TreeMap<>();
@@ -52,6 +53,7 @@ final class Invariants implements Checks {
     Invariants(Simulation simulation) {
         this.simulation = simulation;
         messages = new MessageInvariants(simulation);
+        reads = new ReadInvariants(simulation);
         memberships = new MembershipInvariants(simulation);
     }
 
@@ -171,6 +173,7 @@ final class Invariants implements Checks {
     public void turnEnded(SimulatedServer server, SimulatedServer.Incarnation process, boolean completed) {
         observe(server, process);
         Raft raft = process.raft;
+        reads.turnEnded(server, process, completed);
         checkCompaction(server, process);
         if (raft.isLeader()) {
             checkLeader(server, raft);
@@ -472,6 +475,7 @@ final class Invariants implements Checks {
     @Override
     public void sending(SimulatedServer server, Envelope envelope) {
         messages.sending(server, envelope);
+        reads.sending(server, envelope);
     }
 
     @Override
@@ -482,5 +486,6 @@ final class Invariants implements Checks {
     @Override
     public void received(SimulatedServer server, Envelope envelope) {
         messages.received(server, envelope);
+        reads.received(server, envelope);
     }
 }

@@ -33,7 +33,6 @@ final class MessageInvariants implements Checks {
     private final Simulation simulation;
     private final Map<Vote, NodeId> votes = new HashMap<>();
     private final Map<Link, InFlight> inFlight = new HashMap<>();
-    private final Map<Long, Long> commitIndexByReadId = new HashMap<>();
 
     MessageInvariants(Simulation simulation) {
         this.simulation = simulation;
@@ -66,10 +65,6 @@ final class MessageInvariants implements Checks {
             checkSnapshotIsNeeded(server, envelope);
         } else if (message instanceof Message.InstallSnapshotReply reply && reply.matchIndex() > 0) {
             checkAcknowledgement(server, envelope, reply.matchIndex());
-        } else if (message instanceof Message.ReadIndex request) {
-            commitIndexByReadId.put(request.id(), simulation.committed.lastIndex());
-        } else if (message instanceof Message.ReadIndexReply reply) {
-            checkReadIndexReply(envelope, reply);
         }
     }
 
@@ -169,16 +164,6 @@ final class MessageInvariants implements Checks {
                 "SnapshotOnlyWhereNeeded",
                 "%s, but the receiver already has all compacted entries",
                 envelope);
-    }
-
-    private void checkReadIndexReply(Envelope envelope, Message.ReadIndexReply reply) {
-        long committedBefore = commitIndexByReadId.getOrDefault(reply.id(), Long.MAX_VALUE);
-        require(
-                committedBefore <= reply.readIndex() && reply.readIndex() <= simulation.committed.lastIndex(),
-                "ReadIndexIsFresh",
-                "%s, but %d entries were committed when it was requested",
-                envelope,
-                committedBefore);
     }
 
     /** Detects message storms, which show as an ever-growing event queue. */

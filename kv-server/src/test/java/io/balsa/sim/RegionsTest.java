@@ -20,8 +20,7 @@ final class RegionsTest {
         double toVirginia = Regions.ROUND_TRIP_MILLIS[FRANKFURT][VIRGINIA];
         assertThat(regions.putMillis(FRANKFURT)).isBetween(toDublin, toDublin * 1.1 + 3);
         assertThat(regions.putMillis(VIRGINIA)).isBetween(toDublin + toVirginia, (toDublin + toVirginia) * 1.1 + 3);
-        assertThat(regions.getMillis(VIRGINIA, Consistency.LINEARIZABLE))
-                .isBetween(toDublin + toVirginia, (toDublin + toVirginia) * 1.1 + 3);
+        assertThat(regions.getMillis(VIRGINIA, Consistency.LINEARIZABLE)).isBetween(toVirginia, toVirginia * 1.1 + 3);
         assertThat(regions.getMillis(VIRGINIA, Consistency.STALE)).isLessThan(2);
     }
 
