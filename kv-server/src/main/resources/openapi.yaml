@@ -658,7 +658,8 @@ paths:
       summary: Renew a lease
       description: |
         Resets the remaining time to the full TTL, even if the request reuses an `Idempotency-Key`. Returns 404 if the lease has
-        expired or was revoked.
+        expired or was revoked. If the request took 0.5 s or longer, `ttlMillis` is reduced by that time. If less than a second
+        would remain, the response is the retryable error `commit_timeout`.
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/timeout'

@@ -362,4 +362,9 @@ public final class Exchange {
     String routeName() {
         return route == null ? "unknown route" : route.toString();
     }
+
+    /** Returns the {@link System#nanoTime} at which the request began. */
+    public long startNanos() {
+        return startNanos;
+    }
 }

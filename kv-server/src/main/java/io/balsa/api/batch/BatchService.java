@@ -30,6 +30,7 @@ import io.balsa.node.Consistency;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
@@ -145,7 +146,7 @@ public final class BatchService implements Service {
             if (applied.outcome() instanceof Outcome.Denied denied) {
                 problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.authenticated()));
             } else {
-                outcome(json, operation, applied.outcome());
+                outcome(exchange, json, operation, applied.outcome());
             }
             return applied.outcome().revision();
         } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
@@ -164,7 +165,7 @@ public final class BatchService implements Service {
         return -1;
     }
 
-    private static void outcome(JsonBuffer json, BatchOperation operation, Outcome outcome) {
+    private static void outcome(Exchange exchange, JsonBuffer json, BatchOperation operation, Outcome outcome) {
         Problem problem = Problems.of(outcome);
         if (problem != null) {
             problem(json, problem);
@@ -176,8 +177,13 @@ public final class BatchService implements Service {
                 json.field("lease", isOwn ? written.modRevision() : operation.lease);
             }
         } else if (outcome instanceof Outcome.Granted granted) {
-            json.field("status", 200);
-            LeaseService.fields(json, granted);
+            Outcome.Granted remaining = LeaseService.remaining(exchange, granted);
+            if (remaining == null) {
+                problem(json, Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
+            } else {
+                json.field("status", 200);
+                LeaseService.fields(json, remaining);
+            }
         } else if (outcome instanceof Outcome.Deleted deleted) {
             json.field("status", 200);
             KeyJson.fields(json, deleted);

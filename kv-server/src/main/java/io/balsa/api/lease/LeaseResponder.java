@@ -1,5 +1,6 @@
 package io.balsa.api.lease;
 
+import io.balsa.admission.RemainingTtl;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
@@ -17,13 +18,16 @@ import java.util.function.Consumer;
 /**
  * Sends a response that reports a lease's TTL. A retried request gets the lease of its first attempt, whose TTL has
  * partly elapsed. If the request may be a retry, the lease is therefore renewed before the response is sent.
+ * So is a new lease whose response is delayed, because clients take the reported TTL as that of all later renewals.
  */
 final class LeaseResponder extends WriteResponder {
     private final NodeGateway gateway;
+    private final boolean isRenewal;
     private final Consumer<Outcome> respond;
 
-    LeaseResponder(NodeGateway gateway, Exchange exchange, boolean idempotent, Consumer<Outcome> respond) {
-        super(gateway.responses, exchange, idempotent);
+    LeaseResponder(NodeGateway gateway, Exchange exchange, boolean isRenewal, Consumer<Outcome> respond) {
+        super(gateway.responses, exchange, isRenewal);
+        this.isRenewal = isRenewal;
         this.gateway = gateway;
         this.respond = respond;
     }
@@ -38,7 +42,10 @@ final class LeaseResponder extends WriteResponder {
         // the Idempotency-Since header, any request with an idempotency key may be a retry. With the header, a result
         // that has a log index is known to be a first attempt.
         boolean hasSince = exchange.head().idempotencySince() >= 0;
-        if (lease == 0 || exchange.head().idempotencyKey() == null || (hasSince && applied.index() > 0)) {
+        boolean isFirstAttempt = exchange.head().idempotencyKey() == null || (hasSince && applied.index() > 0);
+        boolean isLateGrant =
+                !isRenewal && outcome instanceof Outcome.Granted && RemainingTtl.isDelayed(exchange.startNanos());
+        if (lease == 0 || (isFirstAttempt && !isLateGrant)) {
             respond.accept(outcome);
         } else if (hasSince && exchange.parameters().has(LockRequest.QUEUE) && !exchange.wantsForwarding()) {
             // If the lock queue entry has expired, report it as still waiting. Older Java clients would abandon

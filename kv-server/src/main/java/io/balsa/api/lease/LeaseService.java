@@ -4,6 +4,7 @@ import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.LIMIT;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
+import io.balsa.admission.RemainingTtl;
 import io.balsa.api.keys.RangeService;
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.LeaseParameters;
@@ -23,7 +24,9 @@ import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.node.Uncertainty;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/leases}: grants, renews, lists and revokes leases. */
 public final class LeaseService implements Service {
@@ -81,7 +84,27 @@ public final class LeaseService implements Service {
         gateway.write(
                 renewals.batching(gateway.node(exchange)),
                 command,
-                new LeaseResponder(gateway, exchange, true, outcome -> granted(exchange, 200, outcome)));
+                new LeaseResponder(gateway, exchange, true, outcome -> renewed(exchange, (Outcome.Granted) outcome)));
+    }
+
+    private static void renewed(Exchange exchange, Outcome.Granted renewal) {
+        Outcome.Granted remaining = remaining(exchange, renewal);
+        if (remaining == null) {
+            exchange.response().send(Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
+        } else {
+            granted(exchange, 200, remaining);
+        }
+    }
+
+    /**
+     * Returns a renewal with the TTL that remains, or null if that is below the shortest TTL that clients accept. The
+     * renewal then counts as timed out.
+     */
+    public static Outcome.@Nullable Granted remaining(Exchange exchange, Outcome.Granted renewal) {
+        long millis = RemainingTtl.millis(renewal.ttlMillis(), exchange.startNanos());
+        return millis < LeaseCommand.TTL_MILLIS_MIN
+                ? null
+                : new Outcome.Granted(renewal.revision(), renewal.lease(), millis);
     }
 
     private static void granted(Exchange exchange, int status, Outcome outcome) {

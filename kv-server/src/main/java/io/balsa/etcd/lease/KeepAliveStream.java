@@ -1,5 +1,6 @@
 package io.balsa.etcd.lease;
 
+import io.balsa.admission.RemainingTtl;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveResponse;
 import io.balsa.etcd.rpc.Call;
@@ -8,7 +9,6 @@ import io.balsa.etcd.support.EtcdNode;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
-import java.util.concurrent.TimeUnit;
 
 /** Renews the leases that a client names on one stream. An unknown lease gets a TTL of 0, and no error. */
 final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
@@ -55,16 +55,28 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
         if (isFull()) {
             call.pause();
         }
+        renew(id);
+    }
+
+    private void renew(long id) {
+        long requestNanos = System.nanoTime();
         node.whenReady(
                 call,
                 () -> node.write(
                         call,
                         new LeaseCommand.KeepAlive(id, 0, LeaseKind.ETCD),
-                        applied -> renewed(id, applied.outcome())));
+                        applied -> renewed(id, applied.outcome(), requestNanos)));
     }
 
-    private void renewed(long id, Outcome outcome) {
+    private void renewed(long id, Outcome outcome, long requestNanos) {
         if (!call.isOpen()) {
+            return;
+        }
+        long seconds = outcome instanceof Outcome.Granted granted
+                ? RemainingTtl.seconds(granted.ttlMillis(), requestNanos)
+                : 0;
+        if (seconds == 0 && outcome instanceof Outcome.Granted) {
+            renew(id); // The lease may still exist, but a TTL of 0 would say that it does not.
             return;
         }
         count(-1);
@@ -72,10 +84,7 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
         call.send(LeaseKeepAliveResponse.newBuilder()
                 .setHeader(node.header(outcome.revision()))
                 .setID(id)
-                .setTTL(
-                        outcome instanceof Outcome.Granted granted
-                                ? TimeUnit.MILLISECONDS.toSeconds(granted.ttlMillis())
-                                : 0)
+                .setTTL(seconds)
                 .build());
         if (!isFull()) {
             call.resume();

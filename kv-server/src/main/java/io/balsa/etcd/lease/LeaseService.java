@@ -1,5 +1,6 @@
 package io.balsa.etcd.lease;
 
+import io.balsa.admission.RemainingTtl;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseGrantResponse;
@@ -60,16 +61,17 @@ public final class LeaseService implements Service {
         if (millis > LeaseCommand.TTL_MILLIS_MAX) {
             throw new RpcException(Errors.LEASE_TTL_TOO_LARGE);
         }
-        node.whenReady(
-                call,
-                () -> node.write(call, new LeaseCommand.GrantEtcd(request.getID(), millis), applied -> {
-                    Outcome.Granted granted = Failures.expect(Outcome.Granted.class, applied.outcome());
-                    call.reply(LeaseGrantResponse.newBuilder()
-                            .setHeader(node.header(granted.revision()))
-                            .setID(granted.lease())
-                            .setTTL(seconds)
-                            .build());
-                }));
+        node.whenReady(call, () -> {
+            long requestNanos = System.nanoTime();
+            node.write(call, new LeaseCommand.GrantEtcd(request.getID(), millis), applied -> {
+                Outcome.Granted granted = Failures.expect(Outcome.Granted.class, applied.outcome());
+                call.reply(LeaseGrantResponse.newBuilder()
+                        .setHeader(node.header(granted.revision()))
+                        .setID(granted.lease())
+                        .setTTL(RemainingTtl.seconds(millis, requestNanos))
+                        .build());
+            });
+        });
     }
 
     private void revoke(LeaseRevokeRequest request, Call<LeaseRevokeResponse> call) {

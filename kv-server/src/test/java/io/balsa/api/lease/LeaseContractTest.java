@@ -2,9 +2,15 @@ package io.balsa.api.lease;
 
 import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Response;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +49,44 @@ class LeaseContractTest {
         assertThat(server.get("/v1/kv/l/a").status()).isEqualTo(404);
         assertThat(server.send("POST", uri + "/keepalive", null).code()).isEqualTo("lease_not_found");
         assertThat(server.put("/v1/kv/l/a?lease=" + lease, "x").code()).isEqualTo("lease_not_found");
+    }
+
+    private static Response delayed(Supplier<Response> request) {
+        server.node.hold();
+        long before = server.node.writes();
+        CompletableFuture<Response> response = CompletableFuture.supplyAsync(request);
+        await().during(Duration.ofMillis(500)).atMost(Duration.ofMinutes(1)).until(() -> server.node.writes() > before);
+        server.node.release();
+        return response.join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void delayedRenewalPromisesOnlyTheRemainingTime(boolean inBatch) {
+        Function<String, JsonNode> renewal = ttl -> {
+            long lease = grant(ttl).json().path("lease").asLong();
+            byte[] batch = utf8("{\"operations\":[{\"op\":\"keepalive\",\"lease\":" + lease + "}]}");
+            return inBatch
+                    ? delayed(() -> server.send("POST", "/v1/batch", batch))
+                            .json()
+                            .at("/results/0")
+                    : delayed(() -> server.send("POST", "/v1/leases/" + lease + "/keepalive", null))
+                            .json();
+        };
+
+        assertThat(renewal.apply("300s").path("ttlMillis").asLong()).isBetween(1_000L, 299_500L);
+        assertThat(renewal.apply("1s").path("code").asText()).isEqualTo("commit_timeout");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/leases", "/v1/locks/late"})
+    void delayedGrantIsRenewedBeforeItReportsTheFullTtl(String path) {
+        long before = server.node.writes();
+
+        Response granted = delayed(() -> server.send("POST", path, utf8("{\"ttl\":\"30s\"}")));
+
+        assertThat(granted.json().path("ttlMillis").asLong()).isEqualTo(30_000);
+        assertThat(server.node.writes() - before).isEqualTo(2);
     }
 
     @Test

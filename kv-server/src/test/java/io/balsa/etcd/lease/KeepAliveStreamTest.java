@@ -1,0 +1,65 @@
+package io.balsa.etcd.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.api.InProcessNode;
+import io.balsa.etcd.proto.LeaseKeepAliveRequest;
+import io.balsa.etcd.proto.LeaseKeepAliveResponse;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.StoreSetup;
+import io.balsa.kv.Credential;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.codec.CommandCodec;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+final class KeepAliveStreamTest {
+    private final InProcessNode node = new InProcessNode();
+    private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void delayedRenewalReportsTheRemainingTime() throws InterruptedException {
+        assertThat(renewAfter(Duration.ofMillis(600), 300_000)).isBetween(1L, 299L);
+    }
+
+    @Test
+    void renewalWhoseTtlIsSpentIsRepeated() throws InterruptedException {
+        assertThat(renewAfter(Duration.ofMillis(1_600), 2_000)).isPositive();
+        assertThat(node.writes()).as("the setup, the grant and two renewals").isGreaterThanOrEqualTo(4);
+    }
+
+    @SuppressWarnings("unchecked") // The proxy accepts any response.
+    private long renewAfter(Duration delay, long ttlMillis) throws InterruptedException {
+        Call<LeaseKeepAliveResponse> call = (Call<LeaseKeepAliveResponse>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Call.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "credential" -> Credential.ANONYMOUS;
+                    case "timeoutMillis" -> 60_000L;
+                    case "then" -> arguments[arguments.length - 1];
+                    case "send" -> responses.add((LeaseKeepAliveResponse) arguments[0]);
+                    default -> true;
+                });
+        node.write(CommandCodec.encode(new LeaseCommand.GrantEtcd(7, ttlMillis)), 60_000, granted -> {});
+        node.hold();
+        new KeepAliveStream(
+                        new EtcdNode(node, () -> "cluster", new StoreSetup(node)), new KeepAliveStream.Shared(), call)
+                .onRequest(LeaseKeepAliveRequest.newBuilder().setID(7).build());
+        await().pollDelay(delay).until(responses::isEmpty);
+        node.release();
+        return responses.take().getTTL();
+    }
+}
