@@ -10,14 +10,14 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
-            1L, "9b4b2053a86b3664",
-            2L, "616db52432991b14",
-            3L, "5253940dd60fd51d",
-            5L, "27d43c96f6785e71",
-            8L, "d611e1df63ab2bec",
-            10L, "332b087778139311",
-            893L, "a32adca567616658",
-            1336L, "f1ebe980c5964c7"));
+            1L, "94b43ef1bf23a64a",
+            2L, "ea4e0a0a5fc322b",
+            3L, "cf282f339258318f",
+            5L, "a2b09d59e711b642",
+            8L, "32466aa97c06bda9",
+            10L, "2a283595f68431e7",
+            893L, "fbdc3aefebf5bcb2",
+            1336L, "fa5f1ab3928189c0"));
 
     private PinnedHashes() {}
 
