@@ -108,7 +108,7 @@ final class Leader extends RaftRole {
 
     void missedTicks(int ticks) {
         for (Progress progress : peers.values()) {
-            progress.missedTicksSinceContact += ticks;
+            progress.missedTicks(ticks);
         }
         ticksUntilHeartbeat -= ticks;
     }
@@ -180,7 +180,9 @@ final class Leader extends RaftRole {
     }
 
     long matchIndexOf(NodeId server) {
-        return server.equals(raft.self()) ? raft.log().writtenIndex() : progressOf(server).matchIndex;
+        return server.equals(raft.self())
+                ? raft.log().writtenIndex()
+                : progressOf(server).matchIndex();
     }
 
     long ticksSinceContact(NodeId server) {
@@ -210,13 +212,13 @@ final class Leader extends RaftRole {
             NodeId peer = entry.getKey();
             Progress progress = entry.getValue();
             if (heartbeat) {
-                progress.probeSent = false;
+                progress.heartbeatDue();
             }
             boolean sent = false;
             if (progress.logLoss.isConfirmed()) {
                 snapshots.end(progress); // Only heartbeats continue, so that its next data directory can respond.
             } else if (!progress.needsSnapshot(raft.log().lastCompacted())) {
-                sent = progress.probing ? probe(peer, progress) : stream(peer, progress);
+                sent = progress.isStreaming() ? stream(peer, progress) : probe(peer, progress);
             } else if (comparisons.isOwnStateDisputed()) {
                 snapshots.end(progress);
             } else {
@@ -239,26 +241,25 @@ final class Leader extends RaftRole {
      */
     private long heartbeatIndex(Progress progress) {
         EntryId lastCompacted = raft.log().lastCompacted();
-        if (!progress.probing && !progress.needsSnapshot(lastCompacted)) {
-            return progress.nextIndex - 1;
+        if (progress.isStreaming() && !progress.needsSnapshot(lastCompacted)) {
+            return progress.nextIndex() - 1;
         }
-        return progress.matchIndex >= lastCompacted.index() ? progress.matchIndex : 0;
+        return progress.matchIndex() >= lastCompacted.index() ? progress.matchIndex() : 0;
     }
 
     private boolean probe(NodeId peer, Progress progress) {
-        if (progress.probeSent) {
+        if (!progress.startProbe()) {
             return false;
         }
-        progress.probeSent = true;
-        appendEntries(peer, progress.nextIndex - 1, entriesFor(progress));
+        appendEntries(peer, progress.nextIndex() - 1, entriesFor(progress));
         return true;
     }
 
     private boolean stream(NodeId peer, Progress progress) {
         boolean sent = false;
-        while (progress.mayStream() && progress.nextIndex <= raft.log().lastIndex()) {
+        while (progress.mayStream() && progress.nextIndex() <= raft.log().lastIndex()) {
             List<LogEntry> entries = entriesFor(progress);
-            appendEntries(peer, progress.nextIndex - 1, entries);
+            appendEntries(peer, progress.nextIndex() - 1, entries);
             long bytes = 0;
             for (LogEntry entry : entries) {
                 bytes += entry.sizeBytes();
@@ -271,9 +272,9 @@ final class Leader extends RaftRole {
 
     private List<LogEntry> entriesFor(Progress progress) {
         long lastIndex = raft.log().lastIndex();
-        return progress.nextIndex > lastIndex
+        return progress.nextIndex() > lastIndex
                 ? List.of()
-                : raft.log().read(progress.nextIndex, lastIndex, raft.config().messageBytesMax());
+                : raft.log().read(progress.nextIndex(), lastIndex, raft.config().messageBytesMax());
     }
 
     private void appendEntries(NodeId peer, long prevIndex, List<LogEntry> entries) {
@@ -303,8 +304,7 @@ final class Leader extends RaftRole {
             return null;
         }
         if (progress != null) {
-            progress.ticksSinceContact = 0;
-            progress.missedTicksSinceContact = 0;
+            progress.responded();
             changes.onKnownDisk(from);
         }
         return progress;
@@ -315,8 +315,7 @@ final class Leader extends RaftRole {
      * voters can do without it. That is safer than sending the entries again, because it may also have forgotten a vote.
      */
     private void reportLogLoss(NodeId follower, Progress progress) {
-        progress.matchIndex = 0;
-        progress.probing = true;
+        progress.lostEntries();
         comparisons.forget(follower);
         if (majorityReached(1, other -> canStandIn(other, progress) ? 1 : 0) == 0) {
             return;
@@ -382,7 +381,7 @@ final class Leader extends RaftRole {
         if (progress == null) {
             return;
         }
-        progress.logLoss.check(reply, progress.matchIndex, reads.round());
+        progress.logLoss.check(reply, progress.matchIndex(), reads.round());
         if (progress.logLoss.isConfirmed()) {
             reportLogLoss(from, progress);
             return;
@@ -420,7 +419,7 @@ final class Leader extends RaftRole {
      * replicas; earlier entries are committed with it (§5.4.2, Figure 8).
      */
     private void advanceCommitIndex() {
-        long quorumIndex = majorityReached(raft.log().writtenIndex(), progress -> progress.matchIndex);
+        long quorumIndex = majorityReached(raft.log().writtenIndex(), Progress::matchIndex);
         if (quorumIndex > raft.commitIndex() && raft.log().termAt(quorumIndex) == raft.currentTerm()) {
             raft.commitTo(quorumIndex);
             for (PendingReads.Read read : readsBeforeFirstCommit) {
@@ -499,11 +498,16 @@ final class Leader extends RaftRole {
      */
     private boolean hasLostMajority() {
         long timeoutTicks = raft.config().electionTicksMin();
-        long listened = -majorityReached(0, progress -> -progress.ticksSinceContact);
+        long listened = ticksSinceMajority(progress -> progress.ticksSinceContact);
         return listened >= timeoutTicks
                 || (listened >= 2L * raft.config().heartbeatTicks()
-                        && -majorityReached(0, progress -> -progress.elapsedTicksSinceContact())
+                        && ticksSinceMajority(Progress::elapsedTicksSinceContact)
                                 >= BLOCKED_ELECTION_TIMEOUTS * timeoutTicks);
+    }
+
+    /** Returns the shortest time within which a majority of the voters has responded. */
+    private long ticksSinceMajority(ToLongFunction<Progress> ticksSinceContact) {
+        return -majorityReached(0, progress -> -ticksSinceContact.applyAsLong(progress));
     }
 
     /**

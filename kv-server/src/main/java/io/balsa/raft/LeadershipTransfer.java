@@ -46,9 +46,9 @@ final class LeadershipTransfer {
         for (var peer : peers.entrySet()) {
             boolean alive = peer.getValue().ticksSinceContact < raft.config().electionTicksMin();
             boolean voter = raft.membership().isVoter(peer.getKey());
-            if (alive && voter && peer.getValue().matchIndex > matchIndex) {
+            if (alive && voter && peer.getValue().matchIndex() > matchIndex) {
                 mostUpToDate = peer.getKey();
-                matchIndex = peer.getValue().matchIndex;
+                matchIndex = peer.getValue().matchIndex();
             }
         }
         return mostUpToDate;
@@ -65,7 +65,8 @@ final class LeadershipTransfer {
 
     /** Sends TimeoutNow if the target has the entire log. Called after every acknowledgement. */
     void finishIfCaughtUp() {
-        if (target != null && leader.progressOf(target).matchIndex == raft.log().lastIndex()) {
+        if (target != null
+                && leader.progressOf(target).matchIndex() == raft.log().lastIndex()) {
             leader.readLease().release();
             raft.sendAfterWrite(target, new Message.TimeoutNow(raft.currentTerm()));
             if (leader.isRemoved()) {

@@ -49,7 +49,7 @@ final class LogLossDetector {
     boolean isCoveredBy(Progress other, long commitIndex) {
         return other.logLoss.suspectedIndex == 0
                 && other.ackedRound >= confirmingRound
-                && other.matchIndex >= Math.min(suspectedIndex, commitIndex);
+                && other.matchIndex() >= Math.min(suspectedIndex, commitIndex);
     }
 
     boolean isConfirmed() {

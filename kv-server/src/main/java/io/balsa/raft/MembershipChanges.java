@@ -110,7 +110,7 @@ final class MembershipChanges {
         if (progress.caughtUpTicks == 0 || otherDisks.containsKey(server)) {
             return rejected(
                     Proposal.Reason.NOT_CAUGHT_UP,
-                    server + " has not caught up: it has " + progress.matchIndex + " of "
+                    server + " has not caught up: it has " + progress.matchIndex() + " of "
                             + raft.lastLog().index() + " entries, and "
                             + (progress.ticksSinceContact < raft.config().electionTicksMin()
                                     ? "has not stayed up to date for long enough"

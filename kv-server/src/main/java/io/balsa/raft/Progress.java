@@ -5,13 +5,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's view of one follower's log: {@code matchIndex} is confirmed, and {@code nextIndex} is a guess (Figure
- * 2).
+ * 2). Always, {@code matchIndex < nextIndex}.
  *
  * <p>While probing, the leader sends one message at a time to find the last entry that both logs share. It then
  * streams: it sends messages without waiting for responses, up to the window limit, and detects a lost message when a
  * later one is rejected. A follower that needs a compacted entry receives a snapshot first.
  */
 final class Progress {
+    private enum Mode {
+        /** The next message is a probe. */
+        PROBE,
+        /** No more entries are sent until a response arrives or a heartbeat is due. */
+        PROBE_SENT,
+        STREAM
+    }
+
     private record Sent(long lastIndex, long bytes) {}
 
     private final RaftConfig config;
@@ -22,19 +30,18 @@ final class Progress {
 
     final LogLossDetector logLoss = new LogLossDetector();
 
-    long nextIndex;
-    long matchIndex;
+    private Mode mode = Mode.PROBE;
+    private long nextIndex;
+    private long matchIndex;
     long ackedRound;
 
     /** When the follower's lease grant expires, on the leader's clock; see {@link ReadLease}. */
     long leaseGrantExpiryNanos;
 
-    boolean probing = true;
-    boolean probeSent;
     long ticksSinceContact;
 
     /** The ticks since the last contact during which the leader was blocked; not part of {@link #ticksSinceContact}. */
-    long missedTicksSinceContact;
+    private long missedTicksSinceContact;
 
     @Nullable
     SnapshotTransfer transfer;
@@ -75,12 +82,56 @@ final class Progress {
         isAfterSnapshot &= matchIndex < lastIndex && caughtUpTicks < timeoutTicks;
     }
 
+    void missedTicks(int ticks) {
+        missedTicksSinceContact += ticks;
+    }
+
+    void responded() {
+        ticksSinceContact = 0;
+        missedTicksSinceContact = 0;
+    }
+
     long elapsedTicksSinceContact() {
         return ticksSinceContact + missedTicksSinceContact;
     }
 
+    long matchIndex() {
+        return matchIndex;
+    }
+
+    long nextIndex() {
+        return nextIndex;
+    }
+
+    private void moveNextIndex(long index) {
+        Check.that(matchIndex < index, "nextIndex must stay above matchIndex");
+        nextIndex = index;
+    }
+
+    /** Records that a probe is sent. Returns false instead if one is outstanding. */
+    boolean startProbe() {
+        boolean isDue = mode == Mode.PROBE;
+        mode = Mode.PROBE_SENT;
+        return isDue;
+    }
+
+    /** Allows another probe, in case the outstanding one was lost. */
+    void heartbeatDue() {
+        mode = isStreaming() ? Mode.STREAM : Mode.PROBE;
+    }
+
+    /** Forgets the acknowledgements of a follower that has lost entries. */
+    void lostEntries() {
+        matchIndex = 0;
+        mode = Mode.PROBE;
+    }
+
+    boolean isStreaming() {
+        return mode == Mode.STREAM;
+    }
+
     boolean mayStream() {
-        return !probing && window.size() < config.windowMessagesMax() && windowBytes < config.windowBytesMax();
+        return isStreaming() && window.size() < config.windowMessagesMax() && windowBytes < config.windowBytesMax();
     }
 
     /** Returns whether the next entry that the follower needs has been compacted. */
@@ -116,7 +167,7 @@ final class Progress {
     void sent(long lastIndex, long bytes) {
         window.add(new Sent(lastIndex, bytes));
         windowBytes += bytes;
-        nextIndex = lastIndex + 1;
+        moveNextIndex(lastIndex + 1);
     }
 
     /**
@@ -125,9 +176,9 @@ final class Progress {
     void matched(long index) {
         matchIndex = Math.max(matchIndex, index);
         if (index >= nextIndex - 1) {
-            probing = false; // Stale responses and heartbeats at an old matchIndex do not end probing.
+            mode = Mode.STREAM; // Stale responses and heartbeats at an old matchIndex do not end probing.
         }
-        nextIndex = Math.max(nextIndex, matchIndex + 1);
+        moveNextIndex(Math.max(nextIndex, matchIndex + 1));
         while (!window.isEmpty() && window.peek().lastIndex() <= matchIndex) {
             windowBytes -= window.remove().bytes();
         }
@@ -141,14 +192,13 @@ final class Progress {
      * @return false if the rejection was ignored as stale or duplicate; acting on it would multiply the probes
      */
     boolean rejected(long rejectedIndex, long hintIndex) {
-        boolean stale = probing ? rejectedIndex != nextIndex - 1 : rejectedIndex <= matchIndex;
+        boolean stale = isStreaming() ? rejectedIndex <= matchIndex : rejectedIndex != nextIndex - 1;
         long next = Math.max(matchIndex, Math.min(hintIndex, rejectedIndex - 1)) + 1;
         if (stale || next >= nextIndex) {
             return false;
         }
-        nextIndex = next;
-        probing = true;
-        probeSent = false;
+        moveNextIndex(next);
+        mode = Mode.PROBE;
         window.clear();
         windowBytes = 0;
         return true;

@@ -115,8 +115,8 @@ public final class BugZoo {
                                 "NoFalseLogLoss")
                         .by(
                                 "raft/Progress.java",
-                                "        nextIndex = lastIndex + 1;",
-                                "        nextIndex = lastIndex + 1;\n        matchIndex = lastIndex;"),
+                                "moveNextIndex(lastIndex + 1);",
+                                "moveNextIndex(lastIndex + 1); matchIndex = lastIndex;"),
                 simulated("a restart does not replay entries after the checkpoint", "1", "Check", "EqualStates")
                         .by(
                                 "raft/Raft.java",
@@ -180,7 +180,7 @@ public final class BugZoo {
                                 "        firstCachedIndex += drop;",
                                 "        firstCachedIndex += drop == 0 ? 0 : drop - 1;"),
                 simulated("a probe is resent in every loop iteration", "multiplied messages", "WindowsAreBounded")
-                        .by("raft/Leader.java", "if (progress.probeSent) {", "if (false) {"));
+                        .by("raft/Leader.java", "if (!progress.startProbe()) {", "if (false) {"));
     }
 
     private static List<Bug> commits() {
@@ -350,9 +350,9 @@ public final class BugZoo {
                 simulated("the replication window is unbounded", "22", "WindowsAreBounded")
                         .by(
                                 "raft/Progress.java",
-                                "return !probing && window.size() < config.windowMessagesMax() && windowBytes <"
+                                "return isStreaming() && window.size() < config.windowMessagesMax() && windowBytes <"
                                         + " config.windowBytesMax();",
-                                "return !probing;"));
+                                "return isStreaming();"));
     }
 
     private static List<Bug> responses() {

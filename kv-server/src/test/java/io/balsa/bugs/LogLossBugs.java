@@ -24,6 +24,6 @@ final class LogLossBugs {
                                 "a lost entry still counts towards a commit",
                                 CATEGORY,
                                 "raft.LogLossTest.lostAcknowledgementCommitsNothing")
-                        .by("raft/Leader.java", "progress.matchIndex = 0;", ""));
+                        .by("raft/Progress.java", "matchIndex = 0;", ""));
     }
 }

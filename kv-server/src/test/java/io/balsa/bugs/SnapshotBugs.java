@@ -113,8 +113,9 @@ final class SnapshotBugs {
                                                 + " Math.max(progress.matchIndex, reply.matchIndex());"),
                                 new Patch(
                                         "raft/Leader.java",
-                                        "return progress.matchIndex >= lastCompacted.index() ? progress.matchIndex : 0;",
-                                        "return 0;")),
+                                        "return progress.matchIndex() >= lastCompacted.index() ? progress.matchIndex() : 0;",
+                                        "return 0;"),
+                                new Patch("raft/Progress.java", "private long matchIndex;", "long matchIndex;")),
                 simulated(
                                 "an installed snapshot's revision and idempotency keys are not read",
                                 "17",
