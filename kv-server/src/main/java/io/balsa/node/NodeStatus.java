@@ -4,6 +4,8 @@ import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import io.balsa.raft.Raft;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -169,5 +171,33 @@ public record NodeStatus(
 
     public boolean isLeader() {
         return id.equals(leader()) && role().equals("leader");
+    }
+
+    /** Creates a status from the given parts and the current state of {@code raft}. */
+    static NodeStatus of(Raft raft, Leadership leadership, long logBytes, State state, Pending pending, Data data) {
+        List<Member> members = new ArrayList<>();
+        for (var member : raft.membership().members()) {
+            long sinceContactMillis =
+                    raft.isLeader() ? raft.replication().ticksSinceContact(member.id()) * Timeouts.TICK_MILLIS : -1;
+            members.add(new Member(
+                    member.id(),
+                    raft.replication().matchIndexOf(member.id()),
+                    sinceContactMillis,
+                    raft.replication().hasLostEntries(member.id())));
+        }
+        return new NodeStatus(
+                raft.self(),
+                leadership,
+                new Log(raft.lastCompacted().index() + 1, raft.lastLog().index(), raft.commitIndex(), logBytes),
+                state,
+                pending,
+                new ReadLease(raft.readLeases().isOn(), raft.readLeases().readIndex() >= 0),
+                new Comparisons(
+                        raft.digests().lastMatchedIndex(),
+                        raft.digests().comparisons(),
+                        raft.digests().differences()),
+                raft.membership(),
+                List.copyOf(members),
+                data);
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.kv.Query;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Envelope;
-import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
 import io.balsa.raft.MembershipCodec;
@@ -17,7 +16,6 @@ import io.balsa.raft.SnapshotTask;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -59,57 +57,57 @@ public final class RaftLoop {
     private final WaitingReads reads;
     private final LockWaits lockWaits;
     private final CatchUp catchUp;
+    private final LeaderTracker leader;
     private long tick;
     private long nextExpiryTick = EXPIRE_TICKS;
     private boolean stopped;
     private boolean isDataMissing;
-    private boolean wasLeader;
-    private boolean lostQuorum;
-    private @Nullable NodeId lastLeader;
-    private long leaderChanges;
-    private @Nullable NodeId leaderBefore;
-    private boolean leaderFound;
     private boolean heardFromLeader;
     private Membership membership = Membership.NONE;
+
+    /** The durable parts of a server, apart from its state. */
+    public record Disk(Storage log, Snapshots snapshots, Compaction compaction, VoterRecorder voters) {}
+
+    /**
+     * The sources of time.
+     *
+     * @param nanos a monotonic clock that keeps running while the process is paused
+     * @param wallMillis milliseconds since the epoch, used only for the times in history; 0 records none
+     */
+    public record Clocks(LongSupplier nanos, LongSupplier wallMillis) {}
 
     /**
      * Creates a loop for a newly started Raft core.
      *
      * @param firstReadId the first ID for ReadIndex requests, chosen at random at each start
-     * @param nanoClock a monotonic clock that keeps running while the process is paused
-     * @param wallClock milliseconds since the epoch, used only for the times in history; 0 records none
      */
     public RaftLoop(
             Raft raft,
             KvStateMachine stateMachine,
-            Storage storage,
-            Snapshots snapshots,
-            Compaction compaction,
-            VoterRecorder voterRecorder,
+            Disk disk,
             Transport transport,
             RevisionListener revisionListener,
             Observer observer,
-            LongSupplier nanoClock,
-            LongSupplier wallClock,
+            Clocks clocks,
             Timeouts timeouts,
             TurnBudget budget,
             long firstReadId) {
         this.raft = raft;
         this.stateMachine = stateMachine;
-        this.storage = storage;
-        this.snapshots = snapshots;
-        this.compaction = compaction;
-        this.voterRecorder = voterRecorder;
+        this.storage = disk.log();
+        this.snapshots = disk.snapshots();
+        this.compaction = disk.compaction();
+        this.voterRecorder = disk.voters();
         this.transport = transport;
         this.revisionListener = revisionListener;
         this.observer = observer;
-        this.nanoClock = nanoClock;
+        this.nanoClock = clocks.nanos();
         // Long enough for a new leader to commit or overwrite this server's uncommitted entries.
         this.leaderChangeTicks = 2 * timeouts.electionMillisMax() / Timeouts.TICK_MILLIS;
         // Long enough to outlast a brief network interruption.
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
-        HistoryStamper stamper = new HistoryStamper(raft, stateMachine, wallClock);
+        HistoryStamper stamper = new HistoryStamper(raft, stateMachine, clocks.wallMillis());
         this.leaseClock = new LeaseClock(raft, stateMachine, stamper);
         this.trimmer = new HistoryTrimmer(raft, stateMachine);
         this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
@@ -122,6 +120,7 @@ public final class RaftLoop {
         this.renewals = new EarlyRenewals(raft, stateMachine, writes);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
+        this.leader = new LeaderTracker(raft);
         this.catchUp = new CatchUp(timeouts);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals, waiters);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
@@ -162,7 +161,7 @@ public final class RaftLoop {
             input.accept(this);
         }
         admission.proposeWaiting(stateMachine);
-        reads.requestReadIndex(tick, leaderFound);
+        reads.requestReadIndex(tick, leader.hasFoundLeader());
         trackMembership();
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
         checkLogLoss();
@@ -193,7 +192,7 @@ public final class RaftLoop {
         observer.turn(nanoClock.getAsLong() - turn.startedAtNanos(), turn.inputs());
         boolean hasBacklog =
                 applier.hasWork() || renewals.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
-        return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
+        return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leader.hasFoundLeader() && reads.size() > 0);
     }
 
     private void send(List<Envelope> envelopes) {
@@ -207,7 +206,7 @@ public final class RaftLoop {
             snapshots.start(task);
         }
         for (Transition transition : ready.transitions()) {
-            lostQuorum = transition.trigger() == Transition.Trigger.NO_MAJORITY_CONTACT;
+            leader.transition(transition);
             observer.transition(transition);
         }
         for (Vote vote : ready.votes()) {
@@ -314,19 +313,11 @@ public final class RaftLoop {
     }
 
     private void trackLeader() {
-        if (wasLeader && !raft.isLeader()) {
+        if (leader.endTurn()) {
             // A leader that lost its quorum cannot learn the outcome of its pending writes. In that case they time out
             // sooner than after an ordinary leader change, so that their clients can try another server.
-            writes.leadershipLost(tick + (lostQuorum ? reconnectTicks : leaderChangeTicks));
+            writes.leadershipLost(tick + (leader.hasLostQuorum() ? reconnectTicks : leaderChangeTicks));
             lockWaits.rejectAll(Refusal.NOT_LEADER);
-        }
-        wasLeader = raft.isLeader();
-        NodeId leader = raft.leader();
-        leaderFound = leader != null && !leader.equals(leaderBefore);
-        leaderBefore = leader;
-        if (leader != null && !leader.equals(lastLeader)) {
-            lastLeader = leader;
-            leaderChanges++;
         }
     }
 
@@ -469,43 +460,17 @@ public final class RaftLoop {
     }
 
     NodeStatus.Leadership leadership() {
-        return new NodeStatus.Leadership(raft.role(), raft.currentTerm(), raft.leader(), leaderChanges);
+        return leader.status();
     }
 
     public NodeStatus status() {
-        List<NodeStatus.Member> members = new ArrayList<>();
-        for (Member member : raft.membership().members()) {
-            long sinceContactMillis =
-                    raft.isLeader() ? raft.replication().ticksSinceContact(member.id()) * Timeouts.TICK_MILLIS : -1;
-            members.add(new NodeStatus.Member(
-                    member.id(),
-                    raft.replication().matchIndexOf(member.id()),
-                    sinceContactMillis,
-                    raft.replication().hasLostEntries(member.id())));
-        }
-        return new NodeStatus(
-                raft.self(),
-                leadership(),
-                new NodeStatus.Log(
-                        raft.lastCompacted().index() + 1,
-                        raft.lastLog().index(),
-                        raft.commitIndex(),
-                        storage.entryBytes()),
-                NodeStatus.State.of(stateMachine),
-                new NodeStatus.Pending(
-                        writes.size() + admission.size(),
-                        reads.size(),
-                        lockWaits.size(),
-                        raft.replication().unappliedBytes()),
-                new NodeStatus.ReadLease(
-                        raft.readLeases().isOn(), raft.readLeases().readIndex() >= 0),
-                new NodeStatus.Comparisons(
-                        raft.digests().lastMatchedIndex(),
-                        raft.digests().comparisons(),
-                        raft.digests().differences()),
-                raft.membership(),
-                List.copyOf(members),
-                data());
+        NodeStatus.Pending pending = new NodeStatus.Pending(
+                writes.size() + admission.size(),
+                reads.size(),
+                lockWaits.size(),
+                raft.replication().unappliedBytes());
+        return NodeStatus.of(
+                raft, leadership(), storage.entryBytes(), NodeStatus.State.of(stateMachine), pending, data());
     }
 
     private NodeStatus.Data data() {

@@ -65,15 +65,11 @@ final class ConsensusCore {
         return new RaftLoop(
                 raft,
                 stateMachine,
-                store.log(),
-                snapshots,
-                new Compaction(config.compaction()),
-                store.voterRecorder(),
+                new RaftLoop.Disk(store.log(), snapshots, new Compaction(config.compaction()), store.voterRecorder()),
                 transport,
                 revisionListener,
                 observer,
-                System::nanoTime,
-                System::currentTimeMillis,
+                new RaftLoop.Clocks(System::nanoTime, System::currentTimeMillis),
                 config.timeouts(),
                 budget,
                 random.nextLong());

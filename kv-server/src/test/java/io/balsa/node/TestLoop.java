@@ -72,15 +72,15 @@ final class TestLoop {
         return new RaftLoop(
                 raft,
                 stateMachine,
-                log,
-                Snapshots.NONE,
-                new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
-                voterRecorder,
+                new RaftLoop.Disk(
+                        log,
+                        Snapshots.NONE,
+                        new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
+                        voterRecorder),
                 transport,
                 revisionListener,
                 observer,
-                nanoClock,
-                wallClock,
+                new RaftLoop.Clocks(nanoClock, wallClock),
                 Timeouts.LAN,
                 budget,
                 1);

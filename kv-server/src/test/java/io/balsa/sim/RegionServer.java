@@ -48,15 +48,15 @@ final class RegionServer implements SimulatedDisk.Hooks {
         loop = new RaftLoop(
                 raft,
                 Reference.machine(),
-                disk,
-                Snapshots.NONE,
-                new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
-                VoterRecorder.NONE,
+                new RaftLoop.Disk(
+                        disk,
+                        Snapshots.NONE,
+                        new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
+                        VoterRecorder.NONE),
                 envelopes -> envelopes.forEach(network),
                 RevisionListener.NONE,
                 Observer.NONE,
-                () -> scheduler.nowMicros() * 1_000,
-                () -> 0,
+                new RaftLoop.Clocks(() -> scheduler.nowMicros() * 1_000, () -> 0),
                 timeouts,
                 TurnBudget.DEFAULT,
                 seed);

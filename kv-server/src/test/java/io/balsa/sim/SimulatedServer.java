@@ -172,15 +172,11 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         RaftLoop loop = new RaftLoop(
                 raft,
                 machine,
-                disk,
-                snapshots,
-                new Compaction(simulation.faults.compaction),
-                VoterRecorder.NONE,
+                new RaftLoop.Disk(disk, snapshots, new Compaction(simulation.faults.compaction), VoterRecorder.NONE),
                 new UpgradedTransport(this::send, simulation),
                 watches::stateAdvanced,
                 new SimulatedObserver(simulation, this, journal),
-                this::clockNanos,
-                () -> simulation.wallClocks.millis(id),
+                new RaftLoop.Clocks(this::clockNanos, () -> simulation.wallClocks.millis(id)),
                 simulation.faults.timeouts,
                 simulation.budget,
                 random.nextLong(Long.MAX_VALUE / 2));

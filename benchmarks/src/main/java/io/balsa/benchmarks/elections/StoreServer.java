@@ -101,10 +101,7 @@ final class StoreServer {
         this.loop = new RaftLoop(
                 raft,
                 state,
-                disk.log(),
-                Snapshots.NONE,
-                new Compaction(KEEP_ALL),
-                VoterRecorder.NONE,
+                new RaftLoop.Disk(disk.log(), Snapshots.NONE, new Compaction(KEEP_ALL), VoterRecorder.NONE),
                 this::send,
                 RevisionListener.NONE,
                 new Observer() {
@@ -115,8 +112,7 @@ final class StoreServer {
                         }
                     }
                 },
-                () -> machine.nowMicros() * 1_000,
-                () -> 0,
+                new RaftLoop.Clocks(() -> machine.nowMicros() * 1_000, () -> 0),
                 TIMEOUTS,
                 TurnBudget.DEFAULT,
                 machine.random().nextLong());

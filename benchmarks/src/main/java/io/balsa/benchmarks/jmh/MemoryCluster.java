@@ -55,16 +55,16 @@ final class MemoryCluster {
             loops.add(new RaftLoop(
                     raft,
                     new KvStateMachine(new TreeState()),
-                    storage,
-                    Snapshots.NONE,
-                    new Compaction(new Compaction.Limits(
-                            Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE)),
-                    VoterRecorder.NONE,
+                    new RaftLoop.Disk(
+                            storage,
+                            Snapshots.NONE,
+                            new Compaction(new Compaction.Limits(
+                                    Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE)),
+                            VoterRecorder.NONE),
                     this::send,
                     RevisionListener.NONE,
                     Observer.NONE,
-                    System::nanoTime,
-                    System::currentTimeMillis,
+                    new RaftLoop.Clocks(System::nanoTime, System::currentTimeMillis),
                     Timeouts.LAN,
                     TurnBudget.DEFAULT,
                     random.nextLong()));
