@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * storage layer restores the map exactly as it was at some call of {@link #applied}. Keys have 1 to {@link #KEY_BYTES_MAX} bytes and are
  * ordered as unsigned bytes. Owned by one thread.
  */
-public interface State {
+public interface State extends StateStorage {
     /** The length of the longest client key, with space for a table's prefix. */
     int KEY_BYTES_MAX = Key.BYTES_MAX + 20;
 
@@ -51,41 +51,12 @@ public interface State {
     /** Marks the log as applied up to {@code index}. The changes since the last call become durable atomically. */
     void applied(long index);
 
-    /** Returns whether more entries may be applied; false while too many changes are waiting to be flushed. */
-    default boolean hasCapacity() {
-        return true;
-    }
-
     /** Returns the index last passed to {@link #applied}: the last durable one after a restart, and 0 initially. */
     long lastApplied();
-
-    /** Returns the last applied index that would survive a crash now. */
-    long durableIndex();
-
-    /** Returns the size on disk of the live, durable records, or 0 if it is unknown. */
-    default long liveBytes() {
-        return 0;
-    }
 
     /** Receives a key and value, which it may keep but not modify, and returns whether to continue the scan. */
     @FunctionalInterface
     interface Visitor {
         boolean visit(byte[] key, byte[] value);
-    }
-
-    /**
-     * Returns whether the disk that holds this state is nearly full. This differs between servers, so no command's
-     * outcome may depend on it.
-     */
-    default boolean isDiskLow() {
-        return false;
-    }
-
-    /**
-     * Estimates how many more bytes can safely be stored; may be negative. This differs between servers, so no
-     * command's outcome may depend on it.
-     */
-    default long spareBytes() {
-        return Long.MAX_VALUE;
     }
 }

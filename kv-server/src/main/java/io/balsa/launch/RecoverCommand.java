@@ -187,7 +187,7 @@ public final class RecoverCommand implements Callable<Integer> {
         long last = store.log().last().index();
         while (machine.lastApplied() < last) {
             for (LogEntry entry : store.log().read(machine.lastApplied() + 1, last, READ_BYTES)) {
-                if (!machine.hasCapacity()) {
+                if (!machine.storage().hasCapacity()) {
                     store.checkpoint();
                 }
                 if (entry.isNoOp()) {

@@ -59,7 +59,7 @@ final class Applier {
     }
 
     private boolean canApply() {
-        return stateMachine.hasCapacity() && budget.allowsApplying() && !reads.isScanning();
+        return stateMachine.storage().hasCapacity() && budget.allowsApplying() && !reads.isScanning();
     }
 
     /**

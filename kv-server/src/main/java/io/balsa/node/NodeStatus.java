@@ -97,11 +97,11 @@ public record NodeStatus(
         static State of(KvStateMachine machine) {
             return new State(
                     machine.lastApplied(),
-                    machine.durableIndex(),
+                    machine.storage().durableIndex(),
                     machine.revision(),
-                    machine.leases(),
-                    machine.leasesExpired(),
-                    machine.fencesRejected(),
+                    machine.leases().count(),
+                    machine.leases().expired(),
+                    machine.leases().fencesRejected(),
                     machine.history().status());
         }
     }

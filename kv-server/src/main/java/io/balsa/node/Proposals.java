@@ -47,7 +47,8 @@ final class Proposals {
      */
     Proposal propose(ByteBuffer requested) {
         if (mayOverfillDisk(requested)) {
-            return new Proposal.Busy(raft.replication().unappliedBytes(), stateMachine.spareBytes());
+            return new Proposal.Busy(
+                    raft.replication().unappliedBytes(), stateMachine.storage().spareBytes());
         }
         ByteBuffer command = versions.substitute(requested);
         int version = CommandCodec.version(command);
@@ -70,7 +71,7 @@ final class Proposals {
         if (command.remaining() < LARGE_COMMAND_BYTES
                 || !raft.isLeader()
                 || STORED_COPIES * (raft.replication().unappliedBytes() + command.remaining())
-                        <= stateMachine.spareBytes()) {
+                        <= stateMachine.storage().spareBytes()) {
             return false;
         }
         try {

@@ -241,7 +241,8 @@ public final class RaftLoop {
         long lastCompactedIndex = storage.lastCompacted().index();
         // The compaction threshold grows with the state's size. On a nearly full disk, pass a size of 0 to compact as
         // early as possible, so that the log file does not grow.
-        long stateBytes = stateMachine.isDiskLow() ? 0 : stateMachine.stateBytes();
+        long stateBytes =
+                stateMachine.storage().isDiskLow() ? 0 : stateMachine.storage().liveBytes();
         long neededIndex = raft.replication().neededIndex();
         long upTo = compaction.compactUpTo(
                 tick,
@@ -250,7 +251,7 @@ public final class RaftLoop {
                         storage.last().index(),
                         storage.entryBytes(),
                         stateBytes,
-                        stateMachine.durableIndex(),
+                        stateMachine.storage().durableIndex(),
                         neededIndex,
                         storage.retainableBytes()));
         if (upTo > lastCompactedIndex) {

@@ -227,7 +227,7 @@ public final class InProcessNode implements Node, AutoCloseable {
         }
         index++;
         var outcome = machine.apply(index, command);
-        leases = machine.leases();
+        leases = machine.leases().count();
         revision = machine.revision();
         watches.stateAdvanced(revision);
         List.copyOf(lockWaits.keySet()).forEach(lease -> completeLockWait(lease, false));

@@ -87,7 +87,7 @@ final class LockBugs {
                                 MACHINE,
                                 "long holder = locks.holder(fenced.name());",
                                 "long holder = locks.holder(fenced.name());\n"
-                                        + "if (fenced.command() instanceof LeaseCommand.Revoke) { return new LeaseCommand.Revoke(holder).accept(leases); }"),
+                                        + "if (fenced.command() instanceof LeaseCommand.Revoke) { return new LeaseCommand.Revoke(holder).accept(this); }"),
                 tested("a retried lock request is queued twice", "65", CONTRACT + "retriedAcquireKeepsItsQueuePosition")
                         .by(
                                 MACHINE,

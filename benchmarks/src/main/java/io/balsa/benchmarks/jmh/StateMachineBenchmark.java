@@ -112,7 +112,7 @@ public class StateMachineBenchmark {
     }
 
     private Outcome applyOne(KvStateMachine to, ByteBuffer command) {
-        while (!to.hasCapacity()) {
+        while (!to.storage().hasCapacity()) {
             LockSupport.parkNanos(100_000);
         }
         return to.apply(++index, command.duplicate());

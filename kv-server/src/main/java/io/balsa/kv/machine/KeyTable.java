@@ -41,7 +41,7 @@ final class KeyTable {
     }
 
     Outcome put(Command.Put put) {
-        return put(put, 0, 0);
+        return put(put, 0, 0, null);
     }
 
     /**
@@ -49,8 +49,9 @@ final class KeyTable {
      *
      * @param lease an existing lease to attach the key to; 0 for none
      * @param ttlMillis the TTL of a new lease to create for this key; 0 for none
+     * @param owner the owner of that new lease
      */
-    private Outcome put(Command.Put put, long lease, long ttlMillis) {
+    private Outcome put(Command.Put put, long lease, long ttlMillis, @Nullable String owner) {
         byte[] record = Tables.keyRecord(put.key());
         byte[] previous = records.get(record);
         if (!put.precondition().holds(modRevision(previous))) {
@@ -65,7 +66,8 @@ final class KeyTable {
         records.put(record, previous, next);
         changes.changed(modRevision, record, previous, next);
         if (ttlMillis != 0) {
-            leases.add(StoredLease.forKey(put.key(), modRevision, leases.deadline(ttlMillis), ttlMillis));
+            leases.add(StoredLease.forKey(put.key(), modRevision, leases.deadline(ttlMillis), ttlMillis)
+                    .withOwner(owner));
             moveLease(put.key(), lease(previous), 0);
         } else {
             moveLease(put.key(), lease(previous), lease);
@@ -119,7 +121,7 @@ final class KeyTable {
         return new Command.Put(append.keyAt(revision.next()), append.value(), Precondition.ABSENT, false);
     }
 
-    Outcome putWithLease(Command.WithLease withLease) {
+    Outcome putWithLease(Command.WithLease withLease, @Nullable String owner) {
         if (withLease.lease() == 0) {
             leases.skipIdsInUse(revision);
         }
@@ -128,7 +130,7 @@ final class KeyTable {
                 : (Command.Put) withLease.command();
         long lease = withLease.lease();
         Outcome rejection = lease == 0 ? checkNewLease(put.key()) : checkLease(lease, put.key(), find(put.key()));
-        return rejection == null ? put(put, lease, withLease.ttlMillis()) : rejection;
+        return rejection == null ? put(put, lease, withLease.ttlMillis(), owner) : rejection;
     }
 
     private @Nullable Outcome checkNewLease(Key key) {

@@ -14,6 +14,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.State;
+import io.balsa.kv.StateStorage;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class KvStateMachine {
     /** Skipping a removed record in a scan takes about as long as copying this many bytes. */
     private static final int SKIPPED_RECORD_WORK = 256;
 
+    private final StateStorage storage;
     private final MeteredState state;
     private final Records records;
     private final Revision revision;
@@ -43,7 +45,7 @@ public final class KvStateMachine {
     private final LeaseTable leaseTable;
     private final LockTable locks;
     private final KeyTable keys;
-    private final Leases leases;
+    private final LeaseStatistics statistics;
     private final Transactions transactions;
     private final ReadAhead readAhead;
     private final IdempotencyTable idempotency;
@@ -52,7 +54,6 @@ public final class KvStateMachine {
     private final HistoryView historyView;
     private final PendingSteps pending = new PendingSteps();
     private final ChangeListener changes;
-    private long fencesRejected;
 
     public KvStateMachine(State state) {
         this(state, ChangeListener.NONE);
@@ -68,6 +69,7 @@ public final class KvStateMachine {
     }
 
     KvStateMachine(State stored, ChangeListener changes, StateLimits limits) {
+        this.storage = stored;
         this.state = new MeteredState(stored);
         this.changes = changes;
         this.records = new Records(state);
@@ -90,7 +92,7 @@ public final class KvStateMachine {
                 historyQueries,
                 query -> lookupEarlierAttempt(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, leaseTable, recorder, rules, pending);
-        this.leases = new Leases(leaseTable, locks, keys, revision);
+        this.statistics = new LeaseStatistics(leaseTable);
         this.transactions = new Transactions(state, keys, history, revision);
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
         this.idempotency =
@@ -356,52 +358,21 @@ public final class KvStateMachine {
                 : Tables.dataVersion(key -> state.get(key) != null);
     }
 
-    public long leases() {
-        return leaseTable.count();
+    public LeaseStatistics leases() {
+        return statistics;
     }
 
-    /** Returns the number of leases that have expired since this process started. */
-    public long leasesExpired() {
-        return leases.expired();
-    }
-
-    /** Returns the number of writes rejected for a stale fencing token since this process started. */
-    public long fencesRejected() {
-        return fencesRejected;
-    }
-
-    /** Returns whether storage can accept another entry now; see {@link State#hasCapacity}. */
-    public boolean hasCapacity() {
-        return state.hasCapacity();
+    public StateStorage storage() {
+        return storage;
     }
 
     public long lastApplied() {
         return state.lastApplied();
     }
 
-    /** Returns the index of the last entry whose effects are durable. */
-    public long durableIndex() {
-        return state.durableIndex();
-    }
-
     /** Returns a lower bound on the time until the next lease expires, or {@link Long#MAX_VALUE} without leases. */
     public long millisToNextExpiry() {
         return leaseTable.millisToNextExpiry();
-    }
-
-    /** See {@link State#isDiskLow}. */
-    public boolean isDiskLow() {
-        return state.isDiskLow();
-    }
-
-    /** See {@link State#spareBytes}. */
-    public long spareBytes() {
-        return state.spareBytes();
-    }
-
-    /** See {@link State#liveBytes}. */
-    public long stateBytes() {
-        return state.liveBytes();
     }
 
     /**
@@ -468,13 +439,13 @@ public final class KvStateMachine {
             if (holder == fenced.fence()) {
                 return fenced.command().accept(this);
             }
-            fencesRejected++;
+            statistics.fencesRejected++;
             return new Outcome.FenceLost(revision.last(), holder);
         }
 
         @Override
         public Outcome onWithLease(Command.WithLease withLease) {
-            return keys.putWithLease(withLease);
+            return keys.putWithLease(withLease, leaseOwner());
         }
 
         @Override
@@ -484,17 +455,16 @@ public final class KvStateMachine {
                 return denied;
             }
             String caller = access.current().userOf(authenticated.caller());
-            leaseTable.setOwnerOfNewLeases(access.current().isAuthEnabled() ? caller : null);
-            try {
-                return authenticated.command().accept(new Dispatcher(bytes, caller));
-            } finally {
-                leaseTable.setOwnerOfNewLeases(null);
-            }
+            return authenticated.command().accept(new Dispatcher(bytes, caller));
         }
 
         @Override
         public Outcome onLease(LeaseCommand command) {
-            return command.accept(leases);
+            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, leaseOwner()));
+        }
+
+        private @Nullable String leaseOwner() {
+            return access.current().isAuthEnabled() ? user : null;
         }
 
         @Override

@@ -57,8 +57,6 @@ final class LeaseTable {
      */
     private long usedIdsEnd;
 
-    private @Nullable String ownerOfNewLeases;
-
     LeaseTable(Records records, MeteredState state, StateLimits limits, VersionRules rules) {
         this.records = records;
         this.state = state;
@@ -193,15 +191,8 @@ final class LeaseTable {
         return found;
     }
 
-    /** Sets the owner of the leases that are created from now on; null for no owner. */
-    void setOwnerOfNewLeases(@Nullable String owner) {
-        ownerOfNewLeases = owner;
-    }
-
     void add(StoredLease lease) {
-        records.put(
-                Tables.leaseRecord(lease.id()),
-                lease.withOwner(ownerOfNewLeases).toRecord());
+        records.put(Tables.leaseRecord(lease.id()), lease.toRecord());
         deadlines.add(lease.deadline(), lease.id());
         count++;
         writeTime();

@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
+import org.jspecify.annotations.Nullable;
 
 /** Applies lease and lock commands. Owned by the state machine's thread. */
 final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
@@ -13,13 +14,24 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     private final LockTable locks;
     private final KeyTable keys;
     private final Revision revision;
-    private long expired;
+    private final LeaseStatistics statistics;
 
-    Leases(LeaseTable leases, LockTable locks, KeyTable keys, Revision revision) {
+    /** The owner of a new lease, or null for none. */
+    private final @Nullable String owner;
+
+    Leases(
+            LeaseTable leases,
+            LockTable locks,
+            KeyTable keys,
+            Revision revision,
+            LeaseStatistics statistics,
+            @Nullable String owner) {
         this.leases = leases;
         this.locks = locks;
         this.keys = keys;
         this.revision = revision;
+        this.statistics = statistics;
+        this.owner = owner;
     }
 
     @Override
@@ -30,7 +42,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         leases.skipIdsInUse(revision);
         long id = revision.allocate();
         long ttl = grant.ttlMillis();
-        leases.add(StoredLease.plain(id, leases.deadline(ttl), ttl));
+        leases.add(StoredLease.plain(id, leases.deadline(ttl), ttl).withOwner(owner));
         return new Outcome.Granted(id, id, ttl);
     }
 
@@ -43,7 +55,8 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
         long id = leases.takeEtcdId(grant.id(), revision.last());
-        leases.add(StoredLease.ofEtcd(id, leases.deadline(grant.ttlMillis()), grant.ttlMillis()));
+        leases.add(StoredLease.ofEtcd(id, leases.deadline(grant.ttlMillis()), grant.ttlMillis())
+                .withOwner(owner));
         return new Outcome.Granted(revision.last(), id, grant.ttlMillis());
     }
 
@@ -84,7 +97,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         long ttl = acquire.ttlMillis();
         long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
         StoredLease.QueueEntry queueEntry = locks.join(acquire.name(), id, acquire.value());
-        leases.add(StoredLease.forLock(queueEntry, id, deadline, ttl));
+        leases.add(StoredLease.forLock(queueEntry, id, deadline, ttl).withOwner(owner));
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
@@ -108,13 +121,8 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             ended++;
             due = leases.nextExpired();
         }
-        expired += ended;
+        statistics.expired += ended;
         return new Outcome.Ended(revision.last(), ended, keysEnded);
-    }
-
-    /** Returns the number of leases that have expired since this process started. */
-    long expired() {
-        return expired;
     }
 
     /** Removes a lease with its keys and its entry in a lock's queue. Returns the number of deleted keys. */

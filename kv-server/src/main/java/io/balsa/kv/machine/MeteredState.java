@@ -79,11 +79,6 @@ final class MeteredState implements State {
     }
 
     @Override
-    public boolean hasCapacity() {
-        return state.hasCapacity();
-    }
-
-    @Override
     public long lastApplied() {
         return state.lastApplied();
     }
@@ -91,20 +86,5 @@ final class MeteredState implements State {
     @Override
     public long durableIndex() {
         return state.durableIndex();
-    }
-
-    @Override
-    public long liveBytes() {
-        return state.liveBytes();
-    }
-
-    @Override
-    public boolean isDiskLow() {
-        return state.isDiskLow();
-    }
-
-    @Override
-    public long spareBytes() {
-        return state.spareBytes();
     }
 }

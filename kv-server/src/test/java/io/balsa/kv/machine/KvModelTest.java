@@ -135,7 +135,7 @@ class KvModelTest {
                 assertThat(outcome)
                         .as("round %d, step %d: %s", round, step, command)
                         .isEqualTo(model.apply(command));
-                assertThat(machine.leases()).isLessThanOrEqualTo(limits.leases());
+                assertThat(machine.leases().count()).isLessThanOrEqualTo(limits.leases());
                 if (outcome instanceof Outcome.LeasesFull full) {
                     reached.add(full.max());
                 }

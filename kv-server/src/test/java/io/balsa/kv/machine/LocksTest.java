@@ -62,8 +62,8 @@ class LocksTest {
         assertThat(apply(fencedPut(old))).isEqualTo(new Outcome.FenceLost(machine.revision(), next));
         assertThat(apply(fencedPut(next))).isInstanceOf(Outcome.Written.class);
         assertThat(apply(fencedPut(next + 1))).isEqualTo(new Outcome.FenceLost(machine.revision(), next));
-        assertThat(machine.fencesRejected()).isEqualTo(2);
-        assertThat(machine.leasesExpired()).isEqualTo(1);
+        assertThat(machine.leases().fencesRejected()).isEqualTo(2);
+        assertThat(machine.leases().expired()).isEqualTo(1);
     }
 
     @Test
