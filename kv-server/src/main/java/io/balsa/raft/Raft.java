@@ -353,11 +353,6 @@ public final class Raft {
         return log.lastCompacted();
     }
 
-    /** Returns the entry at {@code index}, which must exist and not be compacted. For checks and diagnostics. */
-    public LogEntry entryAt(long index) {
-        return log.read(index, index, Long.MAX_VALUE).get(0);
-    }
-
     // Transitions, called by the roles.
 
     Follower becomeFollower(long term, @Nullable NodeId leader, Trigger trigger) {

@@ -392,12 +392,6 @@ public final class TcpTransport implements Transport {
         return hasMoved ? hello.raftAddress() : null;
     }
 
-    /** Returns the data directory ID in the peer's last hello, or null if none has arrived. Thread-safe. */
-    public @Nullable String dataDirectoryIdOf(NodeId peer) {
-        Hello hello = hellos.get(peer);
-        return hello == null ? null : hello.dataDirectoryId();
-    }
-
     @Override
     public int commandVersionOf(NodeId server) {
         return server.equals(config.self()) ? config.commandVersion() : versions.of(server);

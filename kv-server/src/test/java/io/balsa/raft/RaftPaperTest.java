@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.raft.RaftInternals.entryAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -384,7 +385,7 @@ class RaftPaperTest {
             cluster.deliver(envelope -> true);
         }
         assertThat(cluster.raft(1).isLeader()).isTrue();
-        assertThat(cluster.raft(1).entryAt(1).isNoOp()).isTrue();
+        assertThat(entryAt(cluster.raft(1), 1).isNoOp()).isTrue();
         long read = cluster.readIndex(1);
         assertThat(cluster.server(1).reads).isEmpty();
         cluster.settle();

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import static io.balsa.raft.RaftInternals.entryAt;
 import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Credential;
@@ -89,7 +90,7 @@ final class Backlogs {
             EntryId last = process.raft.lastLog();
             boolean hasAccessChanges = !simulation.caller().equals(Credential.ANONYMOUS);
             if (last.index() > before
-                    && process.raft.entryAt(last.index()).command().equals(command)
+                    && entryAt(process.raft, last.index()).command().equals(command)
                     && !hasAccessChanges) {
                 proposed.add(new Renewal(process, last));
                 open.put(proposed.get(0), 0);

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import static io.balsa.raft.RaftInternals.entryAt;
 import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.leadership.Election;
@@ -119,16 +120,16 @@ final class Invariants implements Checks {
             return;
         }
         require(
-                !raft.isLeader() || raft.entryAt(commitIndex).term() == raft.currentTerm(),
+                !raft.isLeader() || entryAt(raft, commitIndex).term() == raft.currentTerm(),
                 "LeaderCommitsOwnTerm",
                 "%s commits %s in term %d",
                 server.id,
-                raft.entryAt(commitIndex).id(),
+                entryAt(raft, commitIndex).id(),
                 raft.currentTerm());
         // The current term may be too high: a leader can commit and then learn of a later term in the same turn.
-        long inTerm = raft.entryAt(commitIndex).term();
+        long inTerm = entryAt(raft, commitIndex).term();
         for (long index = Math.max(last.commitIndex, lastCompacted.index()) + 1; index <= commitIndex; index++) {
-            checkCommitted(server, raft.entryAt(index), inTerm, List.of(before, raft.membership()));
+            checkCommitted(server, entryAt(raft, index), inTerm, List.of(before, raft.membership()));
         }
         last.commitIndex = commitIndex;
     }
@@ -319,7 +320,7 @@ final class Invariants implements Checks {
         }
         last.spotIndex = Math.max(last.spotIndex % onDisk.index(), compactedIndex) + 1;
         require(
-                raft.entryAt(last.spotIndex).equals(server.disk.entry(last.spotIndex)),
+                entryAt(raft, last.spotIndex).equals(server.disk.entry(last.spotIndex)),
                 "MemoryMatchesDisk",
                 "%s reads entry %d differently from memory and disk",
                 server.id,

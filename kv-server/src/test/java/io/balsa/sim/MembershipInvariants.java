@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import static io.balsa.raft.RaftInternals.entryAt;
 import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.machine.KvStateMachine;
@@ -60,7 +61,7 @@ final class MembershipInvariants {
         require(
                 raft.membership().revision() == newest
                         && (newest <= server.disk.lastCompacted().index()
-                                || raft.entryAt(newest).membership().equals(raft.membership())),
+                                || entryAt(raft, newest).membership().equals(raft.membership())),
                 "MembershipMatchesLog",
                 "%s uses %s, but the newest membership in its log is entry %d",
                 server.id,

@@ -24,14 +24,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class PeerHandshakeTest extends TransportFixture {
     @Test
-    void handshakeExchangesHttpUrlAndDataDirectoryId() throws Exception {
+    void handshakeExchangesHttpUrl() throws Exception {
         Server first = new Server(N1, "home");
         assertThat(first.transport.httpUrlOf(N2)).isNull();
         Server second = new Server(N2, "home");
         first.awaitConnected(N2);
         second.awaitConnected(N1);
         assertThat(first.transport.httpUrlOf(N2)).isEqualTo("http://n2");
-        assertThat(second.transport.dataDirectoryIdOf(N1)).isEqualTo("data-n1");
         assertThat(second.transport.httpUrlOf(N3)).isNull();
     }
 
