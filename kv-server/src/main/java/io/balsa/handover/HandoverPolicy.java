@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a leader should transfer leadership: away from itself if a majority of caught-up voters is clearly
  * faster, or else to a healthy voter with a higher priority. Every kind of decision has a {@link Cooldown}, so that
- * leadership cannot flap. Deterministic and not thread-safe.
+ * leadership cannot flap. The target must reach every member that the leader reaches, so that no server is left without
+ * a leader. Deterministic and not thread-safe.
  */
 public final class HandoverPolicy {
     private static final long REPORT_AGE_MILLIS_MAX = 3_000;
@@ -25,7 +26,7 @@ public final class HandoverPolicy {
     /** A voter is caught up if it has what was committed one to two of these intervals ago. */
     private static final long CATCH_UP_MILLIS = 500;
 
-    /** How long a voter must stay caught up before its priority counts. */
+    /** How long a voter must stay caught up and connected before its priority counts. */
     private static final long STABLE_MILLIS = 5_000;
 
     /** A transfer that has not succeeded after this time has failed. */
@@ -36,9 +37,11 @@ public final class HandoverPolicy {
      *
      * @param speed null if it runs a release that does not measure it
      * @param priority its {@link #offeredPriority}
+     * @param reachable the members that have recently responded to it; every release that reports a speed lists them
      * @param requestedAtMillis when the report was requested, so the figures are at least this recent
      */
-    public record Peer(NodeId id, @Nullable Speed speed, int priority, long requestedAtMillis) {}
+    public record Peer(
+            NodeId id, @Nullable Speed speed, int priority, List<NodeId> reachable, long requestedAtMillis) {}
 
     private record Target(NodeId id, Speed speed, int priority) {}
 
@@ -48,6 +51,9 @@ public final class HandoverPolicy {
     private final Cooldown slowHandovers = new Cooldown(Duration.ofMinutes(1), Duration.ofHours(1));
     private final Cooldown prioritySuspension = new Cooldown(Duration.ofMinutes(1), Duration.ofHours(1));
     private final Map<NodeId, Long> caughtUpSinceMillis = new TreeMap<>();
+
+    /** When a peer's report last lacked a member that this leader reached. Kept for {@link #STABLE_MILLIS}. */
+    private final Map<NodeId, Long> linkMissingAtMillis = new TreeMap<>();
 
     /** The term in which this server leads, or 0. */
     private long term;
@@ -79,6 +85,7 @@ public final class HandoverPolicy {
             return null;
         }
         trackVoters(nowMillis, status);
+        trackLinks(nowMillis, status, peers);
         boolean isSlow = own.isClearlySlowerThan(Speed.FAST) && !(isBusy && own.isDueToPauses());
         if (!isSlow) {
             lastFastMillis = nowMillis;
@@ -92,7 +99,7 @@ public final class HandoverPolicy {
                 .toList();
         Handover handover = !isSlow || slowAttempts.isActive(nowMillis) || slowHandovers.isActive(nowMillis)
                 ? null
-                : toFaster(own, voters, status.membership().majority());
+                : toFaster(own, voters, status);
         if (handover == null && !priorityAttempts.isActive(nowMillis)) {
             handover = toPreferred(nowMillis, own, voters);
         }
@@ -142,18 +149,38 @@ public final class HandoverPolicy {
         }
     }
 
+    private void trackLinks(long nowMillis, NodeStatus status, List<Peer> peers) {
+        linkMissingAtMillis.values().removeIf(atMillis -> nowMillis - atMillis >= STABLE_MILLIS);
+        for (Peer peer : peers) {
+            if (!reachesAllFollowers(peer, status)) {
+                linkMissingAtMillis.put(peer.id(), nowMillis);
+            }
+        }
+    }
+
+    /** Ignores the link to the leader, which replication proves. A slow leader may respond too late to be listed. */
+    private static boolean reachesAllFollowers(Peer peer, NodeStatus leader) {
+        return leader.members().stream()
+                .filter(member -> member.sinceContactMillis() <= CONTACT_MILLIS_MAX)
+                .map(NodeStatus.Member::id)
+                .filter(id -> !id.equals(leader.id()) && !id.equals(peer.id()))
+                .allMatch(peer.reachable()::contains);
+    }
+
     /**
      * Only reports from about the time that the leader was found slow count, or later ones, because all servers may have
      * slowed down together. A voter of unknown speed cannot be the target, but counts towards the majority, because it
      * keeps up with this leader.
      */
-    private @Nullable Handover toFaster(Speed own, List<Peer> voters, int majority) {
+    private @Nullable Handover toFaster(Speed own, List<Peer> voters, NodeStatus status) {
         List<Peer> faster = voters.stream()
                 .filter(peer -> peer.requestedAtMillis() > lastFastMillis - SpeedMeter.PERIOD_MILLIS)
                 .filter(peer -> peer.speed() == null || own.isClearlySlowerThan(peer.speed()))
                 .toList();
-        Target target = faster.size() >= majority ? best(faster) : null;
-        if (target == null) {
+        Target target = best(faster.stream()
+                .filter(peer -> reachesAllFollowers(peer, status))
+                .toList());
+        if (target == null || faster.size() < status.membership().majority()) {
             return null;
         }
         return own.isDueToPauses()
@@ -172,6 +199,7 @@ public final class HandoverPolicy {
     private @Nullable Handover toPreferred(long nowMillis, Speed own, List<Peer> voters) {
         Target target = best(voters.stream()
                 .filter(peer -> peer.priority() > priority)
+                .filter(peer -> !linkMissingAtMillis.containsKey(peer.id()))
                 .filter(peer -> nowMillis - caughtUpSinceMillis.getOrDefault(peer.id(), nowMillis) >= STABLE_MILLIS)
                 .toList());
         return target != null && (target.speed().isFast() || target.speed().delayMillis() <= own.sustainedMillis())

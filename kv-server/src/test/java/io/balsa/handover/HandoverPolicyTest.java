@@ -25,6 +25,7 @@ final class HandoverPolicyTest {
         Speed speed = FAST;
 
         int priority;
+        List<NodeId> reachable = List.of(N2, N3);
         long matchIndex = LAST_INDEX;
         long sinceContactMillis;
     }
@@ -53,7 +54,7 @@ final class HandoverPolicyTest {
     }
 
     private HandoverPolicy.Peer report(NodeId id, Other other) {
-        return new HandoverPolicy.Peer(id, other.speed, other.priority, nowMillis - reportAgeMillis);
+        return new HandoverPolicy.Peer(id, other.speed, other.priority, other.reachable, nowMillis - reportAgeMillis);
     }
 
     private NodeStatus status() {
@@ -120,6 +121,7 @@ final class HandoverPolicyTest {
     void voterOfAnOlderReleaseCountsTowardsTheMajorityButIsNoTarget() {
         own = SLOW;
         n2.speed = null;
+        n2.reachable = List.of();
         n3.speed = null;
         assertThat(run(60)).isNull();
         n3.speed = FAST;
@@ -167,5 +169,25 @@ final class HandoverPolicyTest {
         assertThat(run(59)).isNull();
         assertThat(policy.offeredPriority(nowMillis)).isZero();
         assertThat(policy.offeredPriority(nowMillis + 2_000)).isEqualTo(5);
+    }
+
+    @Test
+    void preferredVoterWithAFlappingLinkWaitsUntilTheLinkIsStable() {
+        n2.priority = 9;
+        for (int flap = 0; flap < 5; flap++) {
+            n2.reachable = List.of(N1);
+            assertThat(run(1)).isNull();
+            n2.reachable = List.of(N1, N3);
+            assertThat(run(4)).isNull();
+        }
+        assertThat(run(2)).isNotNull();
+    }
+
+    @Test
+    void outdatedReportProvesNoLink() {
+        n2.priority = 9;
+        own = SLOW;
+        reportAgeMillis = 3_100;
+        assertThat(run(60)).isNull();
     }
 }

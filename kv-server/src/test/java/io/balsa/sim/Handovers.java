@@ -64,6 +64,9 @@ final class Handovers {
 
     private void step() {
         long nowMillis = simulation.scheduler.nowMicros() / 1_000;
+        // Reports claim that all links work, as outdated ones can, so that transfers also start during partitions.
+        List<NodeId> reachable =
+                simulation.servers().stream().map(server -> server.id).toList();
         for (SimulatedServer server : simulation.servers()) {
             SimulatedServer.Incarnation process = server.process();
             if (process == null) {
@@ -73,7 +76,7 @@ final class Handovers {
                     process, started -> new HandoverPolicy(priorities.getOrDefault(server.id, 0)));
             Speed speed = process.speed.speed(simulation.scheduler.nowMicros() * 1_000);
             HandoverPolicy.Peer report =
-                    new HandoverPolicy.Peer(server.id, speed, policy.offeredPriority(nowMillis), nowMillis);
+                    new HandoverPolicy.Peer(server.id, speed, policy.offeredPriority(nowMillis), reachable, nowMillis);
             simulation.scheduler.in(random.nextLong(2 * Simulation.SECOND), () -> reports.put(server.id, report));
             List<HandoverPolicy.Peer> peers = reports.values().stream()
                     .filter(peer -> !peer.id().equals(server.id))

@@ -103,6 +103,10 @@ public final class PeerReports {
                         member.id(),
                         Speed.read(status),
                         (int) status.number("leaderPriority", 0),
+                        leader.members().stream()
+                                .map(NodeStatus.Member::id)
+                                .filter(id -> status.contains("reachable", id.toString()))
+                                .toList(),
                         last.requestedAtMillis()));
             }
         }
