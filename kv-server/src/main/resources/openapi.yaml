@@ -3850,7 +3850,7 @@ components:
         leader: {description: "The elected server, or null if no winner is known.", type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         previousLeader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         durationMillis: {description: The time from the start of the election until the new leader was known., type: [integer, 'null'], format: int64, minimum: 0}
-        leaderlessMillis: {description: The time from the last message of the previous leader until the new leader was known., type: [integer, 'null'], format: int64, minimum: 0}
+        leaderlessMillis: {description: "The time from the last message of the previous leader until the new leader was known. Null if unknown, as after a restart of all servers, for which `explanation` gives a lower bound.", type: [integer, 'null'], format: int64, minimum: 0}
         explanation: {type: string}
     ElectionTrigger:
       type: string

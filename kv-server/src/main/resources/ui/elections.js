@@ -45,10 +45,12 @@ export function electionList() {
  * @returns {Item[]}
  */
 function withTimes(elections, cluster) {
+  /** @type {number | null} */
   let until = Date.now();
   return elections.map((election) => {
-    const ledMillis = election.leader ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
-    until = Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
+    const ledMillis = election.leader && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
+    // After a restart, it is unknown when the previous leader stopped.
+    until = election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
     return { election, ledMillis, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
   });
 }
@@ -71,7 +73,7 @@ function electionItem(first) {
       when.title = election.at;
       text(when, time(new Date(election.at)));
       text(who, election.leader ?? 'No winner');
-      text(led, ledMillis === null ? '' : isNow ? 'current leader' : `leader for ${duration(ledMillis)}`);
+      text(led, isNow ? 'current leader' : ledMillis === null ? '' : `leader for ${duration(ledMillis)}`);
       text(gap, election.leaderlessMillis === null ? '' : `${millis(election.leaderlessMillis)} without a leader`);
       text(story, election.leaderlessMillis === null ? election.explanation : election.explanation.replace(/; \d+ ms without a leader\.$/, '.'));
     },

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     its time is unknown, before the election) onward
  * @param commitMillis the longest log commit in the same period
  * @param durationMillis the time from the start of the election until this server knew the winner
- * @param leaderlessMillis the time from the last contact with the previous leader until this server knew the new one
+ * @param leaderlessMillis the time from the last contact with the previous leader, or else from this server's start,
+ *     until it knew the new one
  * @param attempts the number of earlier, unsuccessful attempts at an election for this term
  * @param votes each voter's latest vote and pre-vote for each candidate
  * @param handover why this server, as the previous leader, decided to transfer leadership; otherwise null

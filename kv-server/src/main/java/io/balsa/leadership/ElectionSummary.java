@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader the winner, or null if no record names one
  * @param previousLeader the previous leader, or null if unknown
  * @param durationMillis the duration of the election, from the winner's record if available; -1 if unknown
- * @param leaderlessMillis the time since the last contact with the previous leader, from the same record; -1 if unknown
+ * @param leaderlessMillis the time since the last contact with the previous leader, from the same record; -1 if unknown,
+ *     or if only a lower bound is known, which the sentence then states
  * @param records each server's record, sorted by server ID
  */
 public record ElectionSummary(
@@ -45,15 +47,17 @@ public record ElectionSummary(
 
     /** Summarizes one term's election from a non-empty list with at most one record per server. */
     public static ElectionSummary of(List<Election> records) {
-        NodeId leader = first(records, Election::leader);
+        NodeId leader = records.stream()
+                .map(Election::leader)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         Election winner = recordOf(records, leader);
-        NodeId previous = winner != null && winner.previousLeader() != null
-                ? winner.previousLeader()
-                : first(records, Election::previousLeader);
+        NodeId previous = predecessor(records);
         Election deposed = recordOf(records, previous);
         Election best = winner != null ? winner : mostInformed(records);
         Trigger trigger = trigger(best, deposed);
-        long leaderless = best.leaderlessMillis();
+        long leaderless = missedStartOfOutage(best, trigger) ? -1 : best.leaderlessMillis();
         SentenceBuilder builder = new SentenceBuilder(records, best, leader, previous, deposed, trigger, leaderless);
         return new ElectionSummary(
                 best.term(),
@@ -67,19 +71,29 @@ public record ElectionSummary(
                 records);
     }
 
-    private interface Field {
-        @Nullable
-        NodeId of(Election election);
+    /**
+     * Returns the latest earlier leader in the records, or null if it is uncertain. A server that has just started cannot
+     * tell whether the terms since its last stored record had a leader.
+     */
+    private static @Nullable NodeId predecessor(List<Election> records) {
+        long latestTerm =
+                records.stream().mapToLong(Election::previousTerm).max().orElseThrow();
+        return records.stream()
+                .filter(election -> election.previousTerm() == latestTerm)
+                .filter(election -> election.trigger() != Trigger.STARTED || election.term() == latestTerm + 1)
+                .findFirst()
+                .map(Election::previousLeader)
+                .orElse(null);
     }
 
-    private static @Nullable NodeId first(List<Election> records, Field field) {
-        for (Election election : records) {
-            NodeId value = field.of(election);
-            if (value != null) {
-                return value;
-            }
+    /** Returns whether the server began to count late, because it was stopped, or paused together with the leader. */
+    private static boolean missedStartOfOutage(Election election, Trigger cause) {
+        if (election.trigger() == Trigger.STARTED) {
+            return election.term() > 1;
         }
-        return null;
+        return cause == Trigger.PAUSE
+                && election.node().equals(election.leader())
+                && election.pauseMillis() > election.leaderlessMillis();
     }
 
     private static @Nullable Election recordOf(List<Election> records, @Nullable NodeId node) {
@@ -133,6 +147,8 @@ public record ElectionSummary(
             clauses.addAll(votes(false));
             if (leaderlessMillis >= 0) {
                 clauses.add(leaderlessMillis + " ms without a leader");
+            } else if (best.node().equals(leader) && best.leaderlessMillis() >= 0) {
+                clauses.add("at least " + best.leaderlessMillis() + " ms without a leader");
             }
             return opening + best.term() + ": " + String.join("; ", clauses) + ".";
         }

@@ -370,4 +370,56 @@ class ElectionJournalTest {
         assertThat(ElectionSummary.of(ElectionCodec.decode(encoded)).sentence())
                 .contains("n2 rejected n1 because n2 has a new data directory", "n3 had granted a read lease");
     }
+
+    private void restartAllAndElectN1(long term) {
+        nowMillis += 20_000;
+        for (Server server : List.of(n1, n2, n3)) {
+            server.start();
+            server.becomes(term - 1, "follower", null, Transition.Trigger.STARTED);
+        }
+        nowMillis += 400;
+        n1.asks(term, Transition.Trigger.ELECTION_TIMEOUT, N2, N3);
+        n1.wins(term, N2);
+        n2.follows(N1, term);
+    }
+
+    @Test
+    void outageOfAllServersIsReportedAsALowerBound() {
+        calm();
+        restartAllAndElectN1(8);
+        ElectionSummary summary = ElectionSummary.of(List.of(n1.last(), n2.last()));
+        assertThat(summary.sentence()).startsWith("n1 was re-elected").endsWith("; at least 400 ms without a leader.");
+        assertThat(summary.leaderlessMillis()).isEqualTo(-1);
+        assertThat(story(8, n2))
+                .as("a follower may have started after the election")
+                .doesNotContain("without a leader");
+    }
+
+    @Test
+    void pauseOfAllServersIsReportedAsALowerBound() {
+        calm();
+        nowMillis += 20_000;
+        n1.pauses.add(nowMillis * 1_000_000, 20_000_000_000L);
+        n1.becomes(7, "follower", null, Transition.Trigger.NO_MAJORITY_CONTACT);
+        nowMillis += 200;
+        n1.wins(8, N2);
+        assertThat(story(8, n1)).contains("paused for 20000 ms", "at least 200 ms without a leader");
+    }
+
+    @Test
+    void predecessorThatTheWinnerMissedComesFromAnotherRecord() {
+        calm();
+        n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
+        pass(1_000);
+        restartAllAndElectN1(9);
+        assertThat(story(9, n1, n2)).startsWith("n1 took over from n2 in term 9");
+    }
+
+    @Test
+    void noPredecessorIsNamedIfAllServersStoppedBeforeRecordingIt() {
+        calm();
+        n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
+        restartAllAndElectN1(9);
+        assertThat(story(9, n1, n2)).startsWith("n1 was elected in term 9");
+    }
 }
