@@ -9,6 +9,7 @@ import { checkBrokenJson } from './broken-json.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
+import { checkOutdatedData } from './outdated-data.js';
 import { checkScrolling } from './scrolling.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
@@ -61,6 +62,8 @@ test('the first view says who leads, what may fail, and how leadership went', as
 test('a failed pre-vote does not hide when the leader was elected', () => checkFailedPreVote(follower));
 
 test('findings are listed one by one, the most urgent first', () => checkFindings(follower));
+
+test('every view reports outdated data within 5 s, and recovers', () => checkOutdatedData(follower));
 
 test('the header and the tab name the cluster', async () => {
   const { page, close } = await open(`${urlOf(follower)}/ui/#locks`);

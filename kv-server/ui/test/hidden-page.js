@@ -5,7 +5,7 @@ import { open } from './browser.js';
 import { put, until, urlOf } from './cluster.js';
 
 /** The view of keys looks at its server as often. */
-const KEYS_EVERY_MILLIS = 5_000;
+const KEYS_EVERY_MILLIS = 2_000;
 
 /** @param {string} server */
 export async function checkHiddenPage(server) {

@@ -48,7 +48,7 @@ function leaderAlone(root) {
     } catch (failure) {
       headline.fail(failure);
     }
-  });
+  }, () => headline.fail(new Silent()));
 }
 
 /** @param {Element} root */
@@ -100,7 +100,7 @@ function wholeCluster(root) {
     } catch (failure) {
       headline.fail(failure);
     }
-  });
+  }, () => headline.fail(new Silent()));
 }
 
 /**
@@ -141,7 +141,7 @@ function headlineOf() {
         setTitle('No response');
         text(title, 'This server is not responding');
         text(since, '');
-        text(detail, 'Showing the last known state. Retrying automatically.');
+        text(detail, 'The data shown may be outdated. Retrying automatically.');
         text(advice, 'Use the links in the table to open the dashboard of another server.');
         findings.update([]);
       } else if (failure instanceof Refused && failure.status !== 401) {

@@ -11,7 +11,7 @@ import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
 /** Changes are told at once; this finds those of which nobody tells, as where the token may not watch. */
-const EVERY_MILLIS = 5_000;
+const EVERY_MILLIS = 2_000;
 /** Many changes a second are shown this often. */
 const SOON_MILLIS = 300;
 
@@ -38,6 +38,9 @@ export function keysView(root, access) {
       fill(problem, `Could not load the keys: ${failure.message}. Retrying automatically.`);
       problem.hidden = false;
     }
+  }, () => {
+    fill(problem, 'Waiting for the server. The keys shown may be outdated.');
+    problem.hidden = false;
   });
   let timer = 0;
   const watch = isVisible && feed(prefix, () => {

@@ -33,7 +33,7 @@ export function locksView(root, access) {
       }
       fill(note, `Could not load the locks: ${failure.message}. Retrying automatically.`);
     }
-  });
+  }, () => fill(note, 'Waiting for the server. The locks shown may be outdated.'));
   return { stop: loop.stop };
 }
 

@@ -1,11 +1,15 @@
+/** Together with the 2 s between two runs, a view reports outdated data within 5 s. */
+const OVERDUE_MILLIS = 2_500;
+
 /**
  * Runs a task now and again, as long as somebody looks at the page. The next run begins only after the last one has ended.
  *
  * @param {number} millis between two runs
  * @param {() => Promise<void>} task
+ * @param {() => void} onOverdue called when a run takes too long; the run continues, so that a slow server stays usable
  * @returns {{ now: () => void, stop: () => void }}
  */
-export function repeat(millis, task) {
+export function repeat(millis, task, onOverdue) {
   let timer = 0;
   let runs = false;
   let again = false;
@@ -21,9 +25,11 @@ export function repeat(millis, task) {
       return;
     }
     runs = true;
+    const overdue = setTimeout(() => stopped || onOverdue(), OVERDUE_MILLIS);
     try {
       await task();
     } finally {
+      clearTimeout(overdue);
       runs = false;
     }
     if (again) {
