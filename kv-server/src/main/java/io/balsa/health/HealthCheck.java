@@ -213,7 +213,7 @@ public final class HealthCheck {
                 DOWN,
                 member.id(),
                 progress == null ? what : what + "; " + lastContact(progress),
-                "Start the server, or restore its network connection."
+                "Check the server's process and network connection: it may be stopped, hung or unreachable."
                         + (canCommit() ? " If it is permanently lost, run: balsa member remove " + member.id() : "")));
         return MemberState.DOWN;
     }

@@ -276,4 +276,12 @@ class HealthCheckTest {
         status("n3").putAll(Map.of("data", "missing", "writable", "false"));
         assertThat(check()).isEqualTo("degraded 1 [data-missing n3]");
     }
+
+    @Test
+    void adviceDoesNotAssumeThatAnUnresponsiveServerIsStopped() {
+        statuses.remove("n5");
+        failures.put("n5", "timed out after 500 ms");
+        progress("n5", 0, 9_000);
+        assertThat(health().findings().get(0).mend()).contains("hung").doesNotContain("Start the server");
+    }
 }
