@@ -122,7 +122,8 @@ public final class RecoverCommand implements Callable<Integer> {
         boolean isIntact = newest.isIntactStoreOf(directory);
         if (yes && !isIntact) {
             IncompleteMarker.RECOVER.set(directory.path());
-            newest.salvageInto(directory, Instant.now());
+            Path quarantined = newest.salvageInto(directory, Instant.now());
+            out.println("  the previous store is now quarantined in " + quarantined);
         }
         if (yes || isIntact) {
             try (Store store = Store.openOffline(directory)) {

@@ -96,7 +96,8 @@ public final class ServerRunner {
     }
 
     private void quarantine(CorruptStoreException corruption) {
-        LOG.error("{} has a corrupt store: {}", config.id(), corruption.getMessage(), corruption);
+        LOG.error("{} has a corrupt store: {}", config.id(), corruption.getMessage());
+        LOG.debug("the corruption was detected here", corruption);
         Store.QuarantinedStores quarantined = Store.quarantine(
                 config.dataDirectory(),
                 config.cluster().id(),

@@ -152,8 +152,10 @@ public final class StoreCopy {
     /**
      * Quarantines the directory's current store, and replaces it with copies of this store's usable files. The originals
      * stay unchanged, so they are still the {@link #newest} after an interruption.
+     *
+     * @return the new location of the directory's previous store
      */
-    public void salvageInto(DataDirectory directory, Instant now) throws IOException {
+    public Path salvageInto(DataDirectory directory, Instant now) throws IOException {
         Path quarantined = directory.quarantineForRecovery("replaced by balsa recover.", now);
         Path source = path.equals(directory.path()) ? quarantined : path;
         if (usable != Usable.LOG) {
@@ -167,6 +169,7 @@ public final class StoreCopy {
                 new TailFile(directory.log()).createEmpty();
             }
         }
+        return quarantined;
     }
 
     private static void copy(Path file, Path directory) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -170,11 +171,19 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Creates the subdirectories. Always flushes, because a killed process may have created them without flushing. */
+    /**
+     * Creates the subdirectories, except those that a member has lost: an empty one would be in the way of putting the
+     * original back. Always flushes, because a killed process may have created them without flushing.
+     */
     private void createStoreDirectories() throws IOException {
         for (Path store : List.of(log(), state(), incomingState())) {
-            Files.createDirectories(store);
-            Directories.keepPrivate(store);
+            boolean isLost = knowsMembers()
+                    && !store.equals(incomingState())
+                    && Files.notExists(store, LinkOption.NOFOLLOW_LINKS);
+            if (!isLost) {
+                Files.createDirectories(store);
+                Directories.keepPrivate(store);
+            }
         }
         Directories.flush(path);
     }
