@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -65,6 +66,14 @@ public final class Settings implements IDefaultValueProvider {
             String origin = error.getArgSpec() instanceof OptionSpec option ? settings.origin(option) : null;
             if (origin != null && !arguments.toString().contains(option(error.getArgSpec()))) {
                 command.getErr().println("balsa: the invalid value comes from " + origin);
+            }
+            if (file != null && error instanceof MissingParameterException missing) {
+                missing.getMissing().stream()
+                        .filter(argument ->
+                                argument.isOption() && argument.required() && !arguments.contains(option(argument)))
+                        .forEach(argument -> command.getErr()
+                                .println("balsa: the configuration file " + file.name + " does not set "
+                                        + name((OptionSpec) argument)));
             }
             return exitCode;
         });

@@ -198,4 +198,15 @@ class SettingsTest {
                 .hasMessageContaining("none does not exist");
         Settings.apply(command, List.of(), Map.of("BALSA_CONFIG", ""));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "# data-dir = /srv/x", "quota-mb = 1"})
+    void configFileThatLacksARequiredSettingIsNamed(String text) throws Exception {
+        Path file = Files.writeString(directory.resolve("balsa.conf"), text);
+        StringWriter errors = new StringWriter();
+        CommandLine command = new CommandLine(new Server()).setErr(new PrintWriter(errors));
+        Settings.apply(command, List.of(), Map.of(Settings.FILE_VARIABLE, file.toString()));
+        assertThat(command.execute()).isEqualTo(2);
+        assertThat(errors.toString()).contains(file + " does not set data-dir");
+    }
 }
