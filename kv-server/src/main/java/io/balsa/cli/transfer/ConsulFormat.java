@@ -72,23 +72,20 @@ final class ConsulFormat {
                 default -> in.skipValue();
             }
         }
+        if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
+            throw new InvalidFileException(position
+                    + ": expected one object per line, not a JSON array; convert the file with: jq -c '.[]' FILE."
+                    + " Values are read as plain text, unless their object has \"encoding\":\"base64\"");
+        }
         if (notBase64 != null) {
-            throw flags == null ? notAnExport(position) : notBase64;
+            throw notBase64;
         }
         if (key == null || value == null) {
             throw new InvalidFileException(position + ": \"" + (key == null ? "key" : "value")
                     + "\" is missing; a JSON array must be the output of consul kv export");
         }
-        if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
-            throw notAnExport(position);
-        }
         boolean isLock = LOCK_FLAGS.contains(flags);
         flagged += isLock || flags.equals("0") ? 0 : 1;
         sink.accept(new Entry(position, key, value, hasSession || isLock));
-    }
-
-    private static InvalidFileException notAnExport(Entry.Position position) {
-        return new InvalidFileException(position + ": \"flags\" is missing, so this is not a Consul export; add"
-                + " \"flags\":0 if the values are base64, or write one object per line if they are plain text");
     }
 }

@@ -186,13 +186,23 @@ final class ImportFileTest {
                 """)).containsOnlyKeys("stays");
         assertThat(String.join("\n", warnings))
                 .contains("skipping 3 keys with a lease", "flags; the file has them on 1 key", "omits sessions");
-        assertRejected("[{\"key\":\"a\",\"value\":\"blue\"}]", "\"flags\" is missing");
+        assertRejected("[{\"key\":\"a\",\"value\":\"blue\"}]", "one object per line");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"hello, world\"", "8080", "true", "{\"flags\":[1]}"})
     void arrayWithPlainValuesIsNotMistakenForACorruptConsulExport(String value) {
-        assertRejected("[{\"key\":\"a\",\"value\":" + value + "}]", "line 1", "not a Consul export", "per line");
+        assertRejected("[{\"key\":\"a\",\"value\":" + value + "}]", "line 1", "one object per line");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void arrayOfBalsaRecordsGetsNoAdviceAboutConsul(int skippedHeaders) throws IOException {
+        List<String> records =
+                Samples.read("balsa.jsonl").lines().skip(skippedHeaders).toList();
+        assertThatThrownBy(() -> load("[" + String.join(",", records) + "]"))
+                .hasMessageContaining("jq -c '.[]'")
+                .hasMessageNotContainingAny("Consul", "consul", "flags");
     }
 
     @Test
