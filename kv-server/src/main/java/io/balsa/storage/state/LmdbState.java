@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -57,6 +56,9 @@ public final class LmdbState implements State, AutoCloseable {
 
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
+    /** A checkpoint that is writing {@code table}, the flushing memtable, with the changes up to entry {@code index}. */
+    private record Flush(MemTable table, long index, Future<Checkpointer.Result> result) {}
+
     private final Path directory;
     private final OpenFile openFile;
     private final long tableBytes;
@@ -72,13 +74,13 @@ public final class LmdbState implements State, AutoCloseable {
     private byte[] lastStored = MemTable.REMOVED;
 
     private final WriteBuffer buffer;
+
+    // The two memtables take turns as the active one, so that their memory is reused.
+    private final MemTable first;
+    private final MemTable second;
     private MemTable active;
-    private @Nullable MemTable flushing;
 
-    /** The memtable that becomes active at the next checkpoint. The two alternate, so that their memory is reused. */
-    private MemTable spare;
-
-    private @Nullable Future<Checkpointer.Result> flush;
+    private @Nullable Flush flush;
     private final CheckpointSchedule schedule;
     private final CheckpointDeferral deferral;
     private long changedBytes;
@@ -95,7 +97,6 @@ public final class LmdbState implements State, AutoCloseable {
     private volatile boolean mayUseBuffer;
     private volatile boolean checkpointRequested;
     private volatile long lastApplied;
-    private long flushedIndex;
     private long flushedAtNanos;
     private long dirtySinceNanos;
     private boolean dirty;
@@ -110,14 +111,14 @@ public final class LmdbState implements State, AutoCloseable {
         this.schedule = new CheckpointSchedule(tableBytes, new SplittableRandom());
         this.deferral = new CheckpointDeferral(tableBytes, options.bufferBytes());
         this.buffer = new WriteBuffer(options.bufferBytes());
-        this.active = new MemTable(buffer);
-        this.spare = new MemTable(buffer);
+        this.first = new MemTable(buffer);
+        this.second = new MemTable(buffer);
+        this.active = first;
         this.nanoClock = nanoClock;
         this.options = options;
         this.disk = StoredState.open(directory, null, options);
         this.openFile = new OpenFile(directory.resolve(StoredState.FILE));
         this.lastApplied = disk.checkpointedIndex();
-        this.flushedIndex = lastApplied;
         this.flushedAtNanos = nanoClock.getAsLong();
     }
 
@@ -162,8 +163,8 @@ public final class LmdbState implements State, AutoCloseable {
     public byte @Nullable [] get(byte[] key) {
         checkOpen();
         byte[] value = active.get(key);
-        if (value == null && flushing != null) {
-            value = flushing.get(key);
+        if (value == null && flush != null) {
+            value = flush.table().get(key);
         }
         if (value != null) {
             return value == MemTable.REMOVED ? null : value;
@@ -206,7 +207,7 @@ public final class LmdbState implements State, AutoCloseable {
 
     /** Returns the size of the key's record as of the last checkpoint that was started, or 0 if it has none. */
     private long checkpointedBytes(byte[] key) {
-        return flushing != null && flushing.contains(key) ? flushing.recordBytes(key) : disk.recordBytes(key);
+        return flush != null && flush.table().contains(key) ? flush.table().recordBytes(key) : disk.recordBytes(key);
     }
 
     @Override
@@ -222,8 +223,8 @@ public final class LmdbState implements State, AutoCloseable {
         }
         disk.scan(start, end, reverse, stored -> {
             Entries entries = stored;
-            if (flushing != null) {
-                entries = new MergedEntries(flushing.range(start, end, reverse), entries, reverse);
+            if (flush != null) {
+                entries = new MergedEntries(flush.table().range(start, end, reverse), entries, reverse);
             }
             entries = new MergedEntries(active.range(start, end, reverse), entries, reverse);
             while (entries.next()) {
@@ -255,7 +256,7 @@ public final class LmdbState implements State, AutoCloseable {
         lastApplied = index;
         applyingEntry = false;
         long now = nanoClock.getAsLong();
-        if (!dirty && index > flushedIndex) {
+        if (!dirty && index > (flush == null ? durableIndex() : flush.index())) {
             dirty = true;
             dirtySinceNanos = now;
         }
@@ -271,7 +272,7 @@ public final class LmdbState implements State, AutoCloseable {
     private void checkpointIfDue(long now) {
         boolean due = hasTooManyChanges()
                 || (schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos) && !mayDefer(now));
-        if (flushing == null && ((dirty && due) || disk.wantsCheckpoint())) {
+        if (flush == null && ((dirty && due) || disk.wantsCheckpoint())) {
             var unused = startFlush(); // completeCheckpoint() retrieves the result later.
         }
     }
@@ -315,7 +316,7 @@ public final class LmdbState implements State, AutoCloseable {
         checkOpen();
         Check.that(!applyingEntry, "cannot checkpoint while applying an entry");
         disk.stopWaitingForSpace();
-        while (flush != null || lastApplied > flushedIndex) {
+        while (flush != null || lastApplied > durableIndex()) {
             if (await(flush == null ? startFlush() : flush, Long.MAX_VALUE) == null) {
                 throw new StorageException("interrupted while waiting for a checkpoint");
             }
@@ -323,50 +324,54 @@ public final class LmdbState implements State, AutoCloseable {
         }
     }
 
-    private Future<Checkpointer.Result> startFlush() {
-        flushing = active;
-        active = spare;
-        spare = flushing;
+    private Flush startFlush() {
+        MemTable table = active;
+        active = table == first ? second : first;
         lastStored = MemTable.REMOVED; // Forget the last key found on disk, because this checkpoint may delete it.
         changedBytes = 0;
         extraRows = 0;
         bufferedBytes = 0;
         checkpointRequested = false;
         schedule.checkpointStarted();
-        flushedIndex = lastApplied;
         dirty = false;
-        flush = disk.checkpoint(flushing, flushedIndex);
+        flush = submit(table, lastApplied);
         return flush;
+    }
+
+    private Flush submit(MemTable table, long index) {
+        return new Flush(table, index, disk.checkpoint(table, index));
     }
 
     /** Completes a finished checkpoint, if any: updates the key index and releases the flushing memtable. */
     private void completeCheckpoint() {
-        if (flush != null && flush.isDone()) {
-            Checkpointer.Result result = await(flush, 0);
-            if (result != null) {
-                try {
-                    disk.apply(result.changes());
-                } catch (RuntimeException | Error failure) {
-                    abandon(); // With a partly updated index, another checkpoint could discard live records.
-                    throw failure;
-                }
-                if (!result.complete()) {
-                    flush = disk.checkpoint(Objects.requireNonNull(flushing), flushedIndex);
-                    return;
-                }
-                flush = null;
-                flushing = null;
-                flushedAtNanos = nanoClock.getAsLong();
-                spare.clear(tableBytes + tableBytes / 4);
-                updateMemoryBytes();
-            }
+        Flush running = flush;
+        if (running == null || !running.result().isDone()) {
+            return;
         }
+        Checkpointer.Result result = await(running, 0);
+        if (result == null) {
+            return;
+        }
+        try {
+            disk.apply(result.changes());
+        } catch (RuntimeException | Error failure) {
+            abandon(); // With a partly updated index, another checkpoint could discard live records.
+            throw failure;
+        }
+        if (!result.complete()) {
+            flush = submit(running.table(), running.index());
+            return;
+        }
+        flush = null;
+        flushedAtNanos = nanoClock.getAsLong();
+        running.table().clear(tableBytes + tableBytes / 4);
+        updateMemoryBytes();
     }
 
     /** Waits for a checkpoint and returns its result. Returns null after a timeout or an interrupt. */
-    private static Checkpointer.@Nullable Result await(Future<Checkpointer.Result> future, long timeoutMillis) {
+    private static Checkpointer.@Nullable Result await(Flush running, long timeoutMillis) {
         try {
-            return future.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            return running.result().get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             return null;
         } catch (InterruptedException interrupted) {
@@ -381,7 +386,7 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     private void updateMemoryBytes() {
-        memoryBytes = active.bytes() + (flushing == null ? 0 : flushing.bytes());
+        memoryBytes = active.bytes() + (flush == null ? 0 : flush.table().bytes());
     }
 
     @Override
@@ -404,8 +409,8 @@ public final class LmdbState implements State, AutoCloseable {
             // Check here too: while the quota rejects writes, no entry may follow to trigger the next checkpoint.
             checkpointIfDue(nanoClock.getAsLong());
         }
-        return flushing == null
-                || (!hasTooManyChanges() && (active.bytes() < tableBytes || mayKeepBuffering(flushing)));
+        return flush == null
+                || (!hasTooManyChanges() && (active.bytes() < tableBytes || mayKeepBuffering(flush.table())));
     }
 
     /** Returns whether the active memtable may exceed its capacity, because a deferred checkpoint takes longer to write. */
@@ -463,10 +468,8 @@ public final class LmdbState implements State, AutoCloseable {
                 replaced,
                 disk.installed(),
                 lastIncluded);
-        flushing = null;
         flush = null;
         lastApplied = lastIncluded.index();
-        flushedIndex = lastApplied;
         dirty = false;
         updateMemoryBytes();
     }
@@ -572,7 +575,7 @@ public final class LmdbState implements State, AutoCloseable {
         try {
             boolean idle = flush == null || await(flush, CLOSE_MILLIS_MAX) != null;
             completeCheckpoint();
-            if (idle && flush == null && !applyingEntry && lastApplied > flushedIndex) {
+            if (idle && flush == null && !applyingEntry && lastApplied > durableIndex()) {
                 await(startFlush(), CLOSE_MILLIS_MAX);
             }
         } finally {
@@ -586,9 +589,9 @@ public final class LmdbState implements State, AutoCloseable {
         abandoned = true;
     }
 
-    private static boolean finishesInTime(Future<Checkpointer.Result> future) {
+    private static boolean finishesInTime(Flush running) {
         try {
-            return await(future, CLOSE_MILLIS_MAX) != null;
+            return await(running, CLOSE_MILLIS_MAX) != null;
         } catch (StorageException failed) {
             return true; // A failed checkpoint has also finished.
         }
@@ -604,8 +607,8 @@ public final class LmdbState implements State, AutoCloseable {
             return false;
         }
         // Free the write buffer only now that the checkpointer can no longer read it.
-        active.clear(0);
-        spare.clear(0);
+        first.clear(0);
+        second.clear(0);
         return true;
     }
 }
