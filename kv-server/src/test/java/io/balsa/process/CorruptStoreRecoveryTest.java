@@ -129,7 +129,7 @@ final class CorruptStoreRecoveryTest {
                     zeroTheRoot(state(cluster, sick));
                     damaged = Files.readAllBytes(state(cluster, sick));
                 } else {
-                    assertThat(flipBehind(log(cluster, sick), "value-")).isPositive();
+                    assertThat(flipBehind(log(cluster, sick), "#1#")).isPositive();
                     damaged = Files.readAllBytes(log(cluster, sick));
                 }
                 writers.awaitApplied(100);

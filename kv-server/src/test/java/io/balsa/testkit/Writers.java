@@ -6,24 +6,16 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Threads that create unique keys as fast as possible, rotating through the servers, and record each write's outcome.
  */
 public final class Writers implements AutoCloseable {
-    static final String PREFIX = "load/";
 
     /** The initial pause after a rejected write. It avoids spinning, but is short compared with an election. */
     private static final long BACKOFF_NANOS = 5_000_000;
@@ -33,26 +25,16 @@ public final class Writers implements AutoCloseable {
 
     private final KvHttp kv;
     private final List<URI> servers;
-    private final Map<String, String> applied = new ConcurrentHashMap<>();
-    private final Map<String, String> notApplied = new ConcurrentHashMap<>();
-    private final Map<String, String> unknown = new ConcurrentHashMap<>();
-    private final AtomicInteger next = new AtomicInteger();
+    private final History history = new History();
     private final AtomicLong markNanos = new AtomicLong(Long.MAX_VALUE);
     private final AtomicLong firstAppliedNanos = new AtomicLong();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final LoadThreads threads = new LoadThreads();
     private volatile boolean awaited;
-    private volatile boolean stopped;
 
     private Writers(ProcessCluster cluster, int count) {
         this.kv = cluster.kv();
         this.servers = cluster.servers().stream().map(ServerProcess::http).toList();
-        for (int i = 0; i < count; i++) {
-            int first = i;
-            Thread thread = new Thread(() -> run(first), "writer-" + i);
-            threads.add(thread);
-            thread.start();
-        }
+        threads.start("writer", count, this::run);
     }
 
     public static Writers start(ProcessCluster cluster, int count) {
@@ -60,17 +42,12 @@ public final class Writers implements AutoCloseable {
     }
 
     private void run(int first) {
-        try {
-            long[] pauses = new long[servers.size()];
-            for (int i = first; !stopped; i++) {
-                int server = i % servers.size();
-                boolean rejected = write(servers.get(server)) == KvHttp.Outcome.NOT_APPLIED;
-                pauses[server] =
-                        rejected ? Math.min(Math.max(BACKOFF_NANOS, 2 * pauses[server]), BACKOFF_NANOS_MAX) : 0;
-                pause(pauses[server]);
-            }
-        } catch (RuntimeException | Error broken) {
-            failure.compareAndSet(null, broken);
+        long[] pauses = new long[servers.size()];
+        for (int i = first; !threads.isStopped(); i++) {
+            int server = i % servers.size();
+            boolean rejected = write(servers.get(server)) == KvHttp.Outcome.NOT_APPLIED;
+            pauses[server] = rejected ? Math.min(Math.max(BACKOFF_NANOS, 2 * pauses[server]), BACKOFF_NANOS_MAX) : 0;
+            pause(pauses[server]);
         }
     }
 
@@ -82,34 +59,27 @@ public final class Writers implements AutoCloseable {
     }
 
     private KvHttp.Outcome write(URI server) {
-        int number = next.getAndIncrement();
-        String key = PREFIX + number;
-        String value = "value-" + number + "-" + "x".repeat(number % 200);
+        History.Register register =
+                history.newRegister(ThreadLocalRandom.current().nextInt(200));
         long start = System.nanoTime();
-        KvHttp.Outcome outcome = kv.create(server, key, value);
-        switch (outcome) {
-            case APPLIED -> {
-                applied.put(key, value);
-                if (start - markNanos.get() >= 0) {
-                    firstAppliedNanos.compareAndSet(0, System.nanoTime());
-                }
-            }
-            case NOT_APPLIED -> notApplied.put(key, value);
-            case UNKNOWN -> unknown.put(key, value);
+        KvHttp.Outcome outcome = kv.create(server, register.key(), register.beginWrite());
+        register.endWrite(outcome);
+        if (outcome == KvHttp.Outcome.APPLIED && start - markNanos.get() >= 0) {
+            firstAppliedNanos.compareAndSet(0, System.nanoTime());
         }
         return outcome;
     }
 
     /** Waits until {@code more} additional writes are acknowledged. */
     public void awaitApplied(int more) {
-        int target = applied.size() + more;
+        long target = history.acknowledged() + more;
         awaited = true;
         await(more + " more acknowledged writes")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> {
-                    rethrow();
-                    return applied.size() >= target;
+                    threads.rethrow();
+                    return history.acknowledged() >= target;
                 });
         awaited = false;
     }
@@ -127,7 +97,7 @@ public final class Writers implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> {
-                    rethrow();
+                    threads.rethrow();
                     return firstAppliedNanos.get() != 0;
                 });
         double millis = (firstAppliedNanos.get() - markNanos.get()) / 1e6;
@@ -135,20 +105,9 @@ public final class Writers implements AutoCloseable {
         return millis;
     }
 
-    private void rethrow() {
-        Throwable broken = failure.get();
-        if (broken != null) {
-            throw new AssertionError("a writer failed", broken);
-        }
-    }
-
     /** Stops the load, and waits for the requests in flight. */
-    public void stop() throws InterruptedException {
-        stopped = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        rethrow();
+    public void stop() {
+        threads.stop();
     }
 
     /**
@@ -159,49 +118,19 @@ public final class Writers implements AutoCloseable {
         cluster.awaitSameRevision();
         Map<String, KvHttp.Item> content = null;
         for (ServerProcess server : cluster.servers()) {
-            Map<String, KvHttp.Item> own = kv.listAll(server.http(), PREFIX, "stale");
+            Map<String, KvHttp.Item> own = kv.listAll(server.http(), History.PREFIX, "stale");
             if (content == null) {
                 content = own;
-                verify(content);
+                history.check(server.id(), content);
+                assertThat(history.violations()).isEmpty();
             } else {
                 assertThat(own).as("the content of %s", server).isEqualTo(content);
             }
         }
     }
 
-    private void verify(Map<String, KvHttp.Item> content) {
-        Map<String, String> lost = new TreeMap<>(applied);
-        lost.keySet().removeAll(content.keySet());
-        assertThat(lost).as("acknowledged writes that were lost").isEmpty();
-        int found = 0;
-        Set<String> values = new HashSet<>();
-        for (Map.Entry<String, KvHttp.Item> entry : content.entrySet()) {
-            String key = entry.getKey();
-            KvHttp.Item item = entry.getValue();
-            String expected = applied.containsKey(key) ? applied.get(key) : unknown.get(key);
-            assertThat(notApplied)
-                    .as("rejected writes, which must not be applied")
-                    .doesNotContainKey(key);
-            assertThat(item.value()).as("the value of %s", key).isEqualTo(expected);
-            assertThat(item.version()).as("the version of %s", key).isEqualTo(1);
-            assertThat(values.add(item.value()))
-                    .as("%s is unique", item.value())
-                    .isTrue();
-            found += unknown.containsKey(key) ? 1 : 0;
-        }
-        System.out.println("writes: " + applied.size() + " acknowledged, " + notApplied.size() + " rejected, "
-                + unknown.size() + " unknown of which " + found + " were applied");
-    }
-
     @Override
     public void close() {
-        stopped = true;
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        threads.close();
     }
 }

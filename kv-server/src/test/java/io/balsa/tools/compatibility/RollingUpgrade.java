@@ -122,12 +122,13 @@ final class RollingUpgrade implements AutoCloseable {
             }
             for (String id : IDS) {
                 awaitCaughtUp(id);
-                violations.addAll(load.violations(server(current, id)));
+                load.check(server(current, id));
                 Map<String, String> status = http.status(server(current, id).http());
                 if (!"0".equals(status.get("setAsideStores")) || "0".equals(status.get("comparedIndex"))) {
                     violations.add(id + " diverged, or its state was never compared: " + status);
                 }
             }
+            violations.addAll(load.violations());
             System.out.println(load.acknowledged() + " writes were acknowledged");
         }
         violations.addAll(Releases.hasVersion7(released.name()) ? checkDowngrade() : checkDowngradeIsRejected(history));

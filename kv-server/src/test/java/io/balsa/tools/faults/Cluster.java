@@ -1,6 +1,7 @@
 package io.balsa.tools.faults;
 
 import io.balsa.process.Ports;
+import io.balsa.testkit.History;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.KvHttp.Item;
 import io.balsa.testkit.ServerProcess;

@@ -177,7 +177,7 @@ final class DamagedPages implements Scenario {
                 offsets.add(at);
             }
             case VALUES -> {
-                // Flip a bit in the padding of each value, such as "faults/7#12#xx…", and leave the keys intact.
+                // Flip a bit in the padding of each value, such as "load/7#12#xx…", and leave the keys intact.
                 for (int at : offsets(content, "#x")) {
                     content[at + 1] ^= 1;
                     offsets.add(at + 1);

@@ -2,9 +2,10 @@ package io.balsa.tools.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.History;
+import io.balsa.testkit.History.Register;
 import io.balsa.testkit.KvHttp.Item;
 import io.balsa.testkit.KvHttp.Outcome;
-import io.balsa.tools.faults.History.Register;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,10 @@
 package io.balsa.tools.faults;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.balsa.testkit.History;
+import io.balsa.testkit.History.Register;
 import io.balsa.testkit.KvHttp.Outcome;
 import io.balsa.testkit.ServerProcess;
-import io.balsa.tools.faults.History.Register;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

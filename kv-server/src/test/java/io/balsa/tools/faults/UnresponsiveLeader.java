@@ -1,10 +1,10 @@
 package io.balsa.tools.faults;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.balsa.testkit.History.Read;
+import io.balsa.testkit.History.Register;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
-import io.balsa.tools.faults.History.Register;
-import io.balsa.tools.faults.Load.Read;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ final class UnresponsiveLeader implements Scenario {
     /** Retries a rejected read, because a server that was frozen for long reports itself as stuck until it thaws. */
     private static CompletableFuture<Read> readUntilServed(
             KvHttp kv, Register register, ServerProcess server, int attempts) {
-        return Load.readAsync(kv, register, server)
+        return register.read(kv, server)
                 .thenCompose(read -> read == Read.REJECTED && attempts > 1
                         ? readUntilServed(kv, register, server, attempts - 1)
                         : CompletableFuture.completedFuture(read));
@@ -125,7 +125,7 @@ final class UnresponsiveLeader implements Scenario {
             if (register.isOpen()) {
                 register.endWrite(kv.put(server.http(), register.key(), register.beginWrite()));
             } else {
-                hasResult(trial, Load.readAsync(kv, register, server), Read.CORRECT);
+                hasResult(trial, register.read(kv, server), Read.CORRECT);
             }
             return register.minVersion() == 2;
         });
@@ -136,7 +136,7 @@ final class UnresponsiveLeader implements Scenario {
             throws InterruptedException {
         List<CompletableFuture<Read>> reads = new ArrayList<>();
         for (int i = 0; i < READS; i++) {
-            reads.add(Load.readAsync(trial.cluster().kv(), register, server));
+            reads.add(register.read(trial.cluster().kv(), server));
         }
         for (CompletableFuture<Read> read : reads) {
             hasResult(trial, read, Read.CORRECT);

@@ -1,4 +1,4 @@
-package io.balsa.tools.faults;
+package io.balsa.testkit;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.testkit.KvHttp.Item;
@@ -6,6 +6,7 @@ import io.balsa.testkit.KvHttp.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * version. That version must be at least the highest one acknowledged or read before the read began, and at most the
  * last one attempted. A key is retired after a write with an unknown outcome.
  */
-final class History {
-    static final String PREFIX = "faults/";
+public final class History {
+    public static final String PREFIX = "load/";
 
     private static final int MESSAGES_PER_KIND_MAX = 12;
 
@@ -33,7 +34,7 @@ final class History {
     private final AtomicLong wrong = new AtomicLong();
 
     /** Allocates a new key for values of about {@code valueBytes}. */
-    Register newRegister(int valueBytes) {
+    public Register newRegister(int valueBytes) {
         Register register = new Register(PREFIX + next.getAndIncrement(), valueBytes);
         registers.put(register.key, register);
         synchronized (recent) {
@@ -43,8 +44,7 @@ final class History {
     }
 
     /** Returns one of the last {@code among} keys, or null if there is none yet. */
-    @Nullable
-    Register randomRecentRegister(int among) {
+    public @Nullable Register randomRecentRegister(int among) {
         synchronized (recent) {
             if (recent.isEmpty()) {
                 return null;
@@ -55,29 +55,29 @@ final class History {
     }
 
     /** Returns the number of acknowledged writes. */
-    long acknowledged() {
+    public long acknowledged() {
         return acknowledged.get();
     }
 
     /** Returns the number of checked reads. Each key of a full scan counts as one. */
-    long reads() {
+    public long reads() {
         return reads.get();
     }
 
     /** Returns the number of incorrect reads. */
-    long wrong() {
+    public long wrong() {
         return wrong.get();
     }
 
     /** Returns the number of acknowledged writes that a full scan of some server did not find. */
-    long lost() {
+    public long lost() {
         return registers.values().stream()
                 .mapToLong(register -> register.lostWrites)
                 .sum();
     }
 
     /** Records a violation that a scenario has detected. */
-    void violation(String text) {
+    public void violation(String text) {
         synchronized (violations) {
             violations.add(text);
         }
@@ -96,7 +96,7 @@ final class History {
      * Returns the violations so far. Only the first few wrong reads and lost writes are listed; the counters include
      * all.
      */
-    List<String> violations() {
+    public List<String> violations() {
         synchronized (violations) {
             return List.copyOf(violations);
         }
@@ -108,7 +108,7 @@ final class History {
     }
 
     /** Checks a full scan of a server, taken after all writes have stopped. */
-    void check(String server, Map<String, Item> content) {
+    public void check(String server, Map<String, Item> content) {
         for (Register register : registers.values()) {
             Item item = content.get(register.key);
             register.check(server, item == null ? 0 : item.version(), item == null ? "" : item.value());
@@ -120,8 +120,14 @@ final class History {
         }
     }
 
+    public enum Read {
+        CORRECT,
+        WRONG,
+        REJECTED
+    }
+
     /** One key and the history of its writes. */
-    final class Register {
+    public final class Register {
         private final String key;
         private final int valueBytes;
         private int acknowledgedWrites;
@@ -135,23 +141,23 @@ final class History {
             this.valueBytes = valueBytes;
         }
 
-        String key() {
+        public String key() {
             return key;
         }
 
         /** Returns the value of the n-th write. */
-        String value(int n) {
+        public String value(int n) {
             String head = key + "#" + n + "#";
             return head + "x".repeat(Math.max(0, valueBytes - head.length() + n % 64));
         }
 
         /** Returns false once a write has had an unknown outcome. */
-        synchronized boolean isOpen() {
+        public synchronized boolean isOpen() {
             return !closed;
         }
 
         /** Starts the next write, and returns its value. */
-        synchronized String beginWrite() {
+        public synchronized String beginWrite() {
             if (closed || attemptedWrites != acknowledgedWrites) {
                 throw new IllegalStateException(key + " is being written, or closed");
             }
@@ -159,7 +165,7 @@ final class History {
             return value(attemptedWrites);
         }
 
-        synchronized void endWrite(Outcome outcome) {
+        public synchronized void endWrite(Outcome outcome) {
             switch (outcome) {
                 case APPLIED -> {
                     acknowledgedWrites = attemptedWrites;
@@ -176,7 +182,7 @@ final class History {
         }
 
         /** Returns the lowest version that a read starting now may return. */
-        synchronized int minVersion() {
+        public synchronized int minVersion() {
             return Math.max(acknowledgedWrites, seenWrites);
         }
 
@@ -190,6 +196,21 @@ final class History {
             }
         }
 
+        /** Sends a linearizable read and checks its result. The future fails if there is no response. */
+        public CompletableFuture<Read> read(KvHttp kv, ServerProcess server) {
+            int minVersion = minVersion();
+            return kv.get(server.http(), key, "linearizable").thenApply(response -> {
+                boolean absent = response.status() == 404
+                        && "key_not_found".equals(response.fields().get("code"));
+                if (response.status() != 200 && !absent) {
+                    return Read.REJECTED;
+                }
+                long version = absent ? 0 : Long.parseLong(response.fields().getOrDefault("version", "-1"));
+                String value = absent ? "" : response.fields().getOrDefault("value", "");
+                return checkRead(server.id(), minVersion, version, value) ? Read.CORRECT : Read.WRONG;
+            });
+        }
+
         /**
          * Checks the result of a read that has just completed.
          *
@@ -198,7 +219,7 @@ final class History {
          * @return whether the result is valid
          */
         @CanIgnoreReturnValue
-        synchronized boolean checkRead(String server, int minVersion, long version, String value) {
+        public synchronized boolean checkRead(String server, int minVersion, long version, String value) {
             reads.incrementAndGet();
             String what = key + " on " + server + ": version " + version;
             if (version < minVersion) {
