@@ -19,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
@@ -105,6 +106,26 @@ final class ManualExamples {
                 () -> config.get("app/color").map(KeyValue::valueText).orElse("gray");
         // End
         return color;
+    }
+
+    LeaderElection register(String address) {
+        // Example in java.md
+        String key = "services/orders/" + address;
+        LeaderElection registration = client.elect(key, address, held -> {
+            client.put(key, address, CallOption.lease(held));
+            Thread.sleep(Long.MAX_VALUE);
+        });
+        // End
+        return registration;
+    }
+
+    Supplier<List<String>> discover() {
+        // Example in java.md
+        CachedPrefix orders = client.cached("services/orders/");
+        Supplier<List<String>> addresses = () ->
+                orders.snapshot().values().stream().map(KeyValue::valueText).toList();
+        // End
+        return addresses;
     }
 
     void bulkWrite(Map<String, String> entries) {

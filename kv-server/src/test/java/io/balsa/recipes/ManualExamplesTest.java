@@ -157,6 +157,28 @@ final class ManualExamplesTest {
 
     @Test
     @Tag("slow")
+    void registryListsInstancesAgainAfterTheirLeasesAreLostAndDropsClosedOnes() throws Exception {
+        try (RecipeServer server = new RecipeServer(directory);
+                BalsaClient client = server.operator()) {
+            ManualExamples application = new ManualExamples(client);
+            Supplier<List<String>> addresses = application.discover();
+            LeaderElection first = application.register("a:80");
+            LeaderElection second = application.register("b:80");
+            eventually(() -> addresses.get().equals(List.of("a:80", "b:80")));
+
+            // A restore removes all leases and their keys.
+            server.backUpAndRestore();
+            eventually(() -> client.count(ListQuery.prefix("services/")).keys() == 2);
+
+            first.close();
+            eventually(() -> addresses.get().equals(List.of("b:80")));
+            second.close();
+            eventually(() -> addresses.get().isEmpty());
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void bulkWriteStaysWithinTheInFlightLimit() throws Exception {
         try (RecipeServer server = new RecipeServer(directory);
                 BalsaClient client = server.client()
