@@ -37,6 +37,7 @@ final class Mutant {
             "io.balsa.node.",
             "io.balsa.snapshot.",
             "io.balsa.leadership.",
+            "io.balsa.handover.",
             "io.balsa.kv.",
             "io.balsa.watch.",
             "io.balsa.linearizability.",
