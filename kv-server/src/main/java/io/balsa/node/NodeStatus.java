@@ -94,7 +94,7 @@ public record NodeStatus(
                     HistoryStatus.NEVER_ENABLED);
         }
 
-        static State of(KvStateMachine machine) {
+        public static State of(KvStateMachine machine) {
             return new State(
                     machine.lastApplied(),
                     machine.storage().durableIndex(),
@@ -152,7 +152,7 @@ public record NodeStatus(
         public static final Comparisons NONE = new Comparisons(0, 0, 0);
     }
 
-    NodeStatus with(Leadership changed) {
+    public NodeStatus with(Leadership changed) {
         return new NodeStatus(id, changed, log, state, pending, readLease, comparisons, membership, members, data);
     }
 
@@ -174,7 +174,8 @@ public record NodeStatus(
     }
 
     /** Creates a status from the given parts and the current state of {@code raft}. */
-    static NodeStatus of(Raft raft, Leadership leadership, long logBytes, State state, Pending pending, Data data) {
+    public static NodeStatus of(
+            Raft raft, Leadership leadership, long logBytes, State state, Pending pending, Data data) {
         List<Member> members = new ArrayList<>();
         for (var member : raft.membership().members()) {
             long sinceContactMillis =

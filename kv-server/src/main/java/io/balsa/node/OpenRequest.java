@@ -30,7 +30,7 @@ public class OpenRequest<R> implements Consumer<R> {
         }
     }
 
-    final long deadlineNanos;
+    protected final long deadlineNanos;
 
     /** The link in the guard's list. */
     @Nullable
@@ -65,7 +65,7 @@ public class OpenRequest<R> implements Consumer<R> {
     }
 
     /** Ends the request without the Raft thread. One that may still take effect ends only if it {@code isOverdue}. */
-    final void fail(Refusal reason, boolean isOverdue, NodeStatus status) {
+    public final void fail(Refusal reason, boolean isOverdue, NodeStatus status) {
         Failures<R> results = failures;
         if (results == null) {
             return;
@@ -91,5 +91,5 @@ public class OpenRequest<R> implements Consumer<R> {
     }
 
     /** Drops the references to the request's data. */
-    void release() {}
+    protected void release() {}
 }

@@ -42,11 +42,11 @@ public final class StallGuard {
         this.stallMillis = Math.max(STALL_MILLIS_MIN, timeouts.electionMillisMax());
     }
 
-    void turnFinished(long nowNanos) {
+    public void turnFinished(long nowNanos) {
         lastTurnNanos = nowNanos;
     }
 
-    long lastTurnNanos() {
+    public long lastTurnNanos() {
         return lastTurnNanos;
     }
 
@@ -84,7 +84,7 @@ public final class StallGuard {
     }
 
     /** Returns the status to report, given the last one that the Raft thread has published. */
-    NodeStatus reported(NodeStatus last) {
+    public NodeStatus reported(NodeStatus last) {
         return rejectsRequests()
                 ? last.with(new NodeStatus.Leadership(
                         "follower", last.term(), null, last.leadership().changes()))

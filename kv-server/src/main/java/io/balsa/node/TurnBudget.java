@@ -23,11 +23,11 @@ public record TurnBudget(long work, LongSupplier queuedResultBytes, long queuedR
         return new TurnBudget(work, () -> 0, Long.MAX_VALUE);
     }
 
-    boolean allowsReads() {
+    public boolean allowsReads() {
         return queuedResultBytes.getAsLong() < queuedResultBytesMax / 2;
     }
 
-    boolean allowsApplying() {
+    public boolean allowsApplying() {
         return queuedResultBytes.getAsLong() < queuedResultBytesMax;
     }
 }

@@ -1,7 +1,4 @@
-/**
- * Runs the Raft core and the state machine in a single-threaded loop, and defines its interfaces to the network,
- * storage and clients.
- */
+/** The Raft loop's interfaces to clients, the network and storage. The loop itself is in {@code loop}. */
 @NullMarked
 package io.balsa.node;
 

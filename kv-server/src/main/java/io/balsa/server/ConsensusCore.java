@@ -2,14 +2,14 @@ package io.balsa.server;
 
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.machine.KvStateMachine;
-import io.balsa.node.Compaction;
 import io.balsa.node.Observer;
-import io.balsa.node.RaftLoop;
 import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.Transport;
 import io.balsa.node.TurnBudget;
+import io.balsa.node.loop.Compaction;
+import io.balsa.node.loop.RaftLoop;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.Raft;

@@ -90,7 +90,7 @@ public final class BugZoo {
         return List.of(
                 simulated("votes and acknowledgements are sent before the write", "2", "DurableBeforeSend")
                         .by(
-                                "node/RaftLoop.java",
+                                "node/loop/RaftLoop.java",
                                 "        write(ready);\n        send(ready.messagesAfterWrite());",
                                 "        send(ready.messagesAfterWrite());\n        write(ready);"),
                 simulated("a single server responds before writing", "21", "CommittedIsOnAMajority")
@@ -259,16 +259,16 @@ public final class BugZoo {
                                                 + " EntryId.NONE, request.round())")),
                 simulated("read IDs are reused after a restart", "8", "ReadIndexIsFresh", "ReadsAreFresh")
                         .within(500)
-                        .by("node/RaftLoop.java", ", firstReadId);", ", 1);"),
+                        .by("node/loop/RaftLoop.java", ", firstReadId);", ", 1);"),
                 simulated("a read accepts the response to another read", "8", "ReadsAreFresh")
                         .within(300)
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "!batch.confirmed() && batch.ids.contains(id)",
                                 "!batch.confirmed()"),
                 simulated("a read does not wait until its index is applied", "§8", "ReadsAreFresh")
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "batch.confirmed() && batch.readIndex <= lastApplied",
                                 "batch.confirmed()"));
     }
@@ -278,7 +278,7 @@ public final class BugZoo {
                 simulated("responses to earlier attempts of a read are ignored", "slow network", "Progress")
                         .within(200)
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "batch.ids.contains(id)",
                                 "batch.ids.get(batch.ids.size() - 1) == id"),
                 scripted("a pre-vote increments the term", "14", "06-pre-vote-of-a-partitioned-server.txt")
@@ -363,23 +363,23 @@ public final class BugZoo {
                                 "AcknowledgedWritesAreCommitted")
                         .within(200)
                         .by(
-                                "node/PendingWrites.java",
+                                "node/write/PendingWrites.java",
                                 "if (write.id.equals(id)) {",
                                 "if (write.id.index() == id.index()) {"),
                 simulated("an unknown outcome is reported as not applied", "17", "NotAppliedIsNeverApplied")
                         .by(
-                                "node/PendingWrites.java",
+                                "node/write/PendingWrites.java",
                                 "new WriteResult.Unknown(reason, leader, term)",
                                 "new WriteResult.NotApplied(Refusal.NOT_LEADER, leader, term)"),
                 simulated("a write that timed out is completed twice", "35", "ExactlyOneResponse")
-                        .by("node/PendingWrites.java", "                iterator.remove();\n", ""),
+                        .by("node/write/PendingWrites.java", "                iterator.remove();\n", ""),
                 simulated(
                                 "a write that found no leader in time is proposed nevertheless",
                                 "17",
                                 "ExactlyOneResponse",
                                 "NotAppliedIsNeverApplied")
                         .by(
-                                "node/HeldWrites.java",
+                                "node/write/HeldWrites.java",
                                 "write.leaderDeadlineTick() <= tick && expired.add(write)",
                                 "write.leaderDeadlineTick() <= tick && expired.add(write) && false"),
                 simulated(
@@ -388,14 +388,14 @@ public final class BugZoo {
                                 "ExactlyOneResponse",
                                 "Progress")
                         .by(
-                                "node/HeldWrites.java",
+                                "node/write/HeldWrites.java",
                                 "            listener.accept(held.removeFirst(), proposal);",
                                 "            if (proposal instanceof Proposal.Accepted) { listener.accept(held.removeFirst(), proposal); }"
                                         + " else { held.clear(); }"),
                 simulated("reads are forgotten when the leader changes", "35", "ExactlyOneResponse", "Progress")
                         .within(200)
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "    void requestReadIndex(long tick, boolean leaderFound) {\n",
                                 "    void requestReadIndex(long tick, boolean leaderFound) { if (leaderFound) { batches.clear(); }\n"));
     }
@@ -458,7 +458,7 @@ public final class BugZoo {
                                         + " } else { reads.add(read);"),
                 seenByClients("(seen by clients) a read does not wait until its index is applied", "§8")
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "batch.confirmed() && batch.readIndex <= lastApplied",
                                 "batch.confirmed()"),
                 seenByClients("(seen by clients) a read is confirmed before a commit in the current term", "7")
@@ -467,12 +467,12 @@ public final class BugZoo {
                 seenByClients("(seen by clients) a write gets the result of another entry at its index", "17")
                         .within(300)
                         .by(
-                                "node/PendingWrites.java",
+                                "node/write/PendingWrites.java",
                                 "if (write.id.equals(id)) {",
                                 "if (write.id.index() == id.index()) {"),
                 seenByClients("(seen by clients) an unknown outcome is reported as not applied", "17")
                         .by(
-                                "node/PendingWrites.java",
+                                "node/write/PendingWrites.java",
                                 "new WriteResult.Unknown(reason, leader, term)",
                                 "new WriteResult.NotApplied(Refusal.NOT_LEADER, leader, term)"),
                 seenByClients("(seen by clients) a retry is applied again", "22")

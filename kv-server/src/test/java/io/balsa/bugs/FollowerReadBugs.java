@@ -54,7 +54,7 @@ final class FollowerReadBugs {
                                         + ")) {"),
                 simulated("a follower's read shares a request that was sent before it", CATEGORY, "ReadsAreFresh")
                         .within(300)
-                        .by("node/WaitingReads.java", "        readByLease();", """
+                        .by("node/read/WaitingReads.java", "        readByLease();", """
                                 readByLease();
                                 if (!raft.isLeader() && !batches.isEmpty() && !batches.get(0).confirmed()) {
                                     batches.get(0).reads.addAll(incoming);

@@ -17,8 +17,8 @@ final class HistoryBugs {
     private static final String OMITTED_TEST = "kv.machine.OmittedValuesTest.";
     private static final String LARGE_MODEL_TEST =
             "kv.machine.HistoryModelTest.largeValuesAreReplayedAlthoughTheirChangesOmitThem";
-    private static final String STAMPER = "node/HistoryStamper.java";
-    private static final String TIMES_TEST = "node.HistoryStamperTest.";
+    private static final String STAMPER = "node/write/HistoryStamper.java";
+    private static final String TIMES_TEST = "node.loop.HistoryStamperTest.";
 
     private HistoryBugs() {}
 
@@ -72,12 +72,12 @@ final class HistoryBugs {
                 tested("times run backwards with the clock", "history", TIMES_TEST + "timesNeverRunBackwards")
                         .by("kv/machine/HistoryTimes.java", "time > stamped", "time != stamped"),
                 tested("an expiry gets the time of the last write", "history", TIMES_TEST + "leaseExpiryHasItsOwnTime")
-                        .by("node/LeaseClock.java", "stamper.stampIfDue() != null", "false"),
+                        .by("node/write/LeaseClock.java", "stamper.stampIfDue() != null", "false"),
                 tested(
                                 "a revision is published before its deletes are recorded",
                                 "history",
-                                "node.HistoryTurnsTest.historyOfALargeRangeDeleteIsWrittenAndPurgedIncrementally")
-                        .by("node/RaftLoop.java", "!stateMachine.isApplying()", "true"),
+                                "node.loop.HistoryTurnsTest.historyOfALargeRangeDeleteIsWrittenAndPurgedIncrementally")
+                        .by("node/loop/RaftLoop.java", "!stateMachine.isApplying()", "true"),
                 simulated(
                                 "a replay takes an omitted value from a newer record",
                                 "history",

@@ -93,7 +93,7 @@ final class LeaseBugs {
                 simulated("a lease read does not wait until its index is applied", "§8", "ReadsAreFresh")
                         .within(300)
                         .by(
-                                "node/WaitingReads.java",
+                                "node/read/WaitingReads.java",
                                 "batch.readIndex = readIndex;\n            batches",
                                 "batch.readIndex = 0;\n            batches"),
                 scripted("a read lease grant blocks only pre-votes", "15", "31-lease-grant-blocks-vote.txt")

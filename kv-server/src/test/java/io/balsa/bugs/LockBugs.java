@@ -58,9 +58,11 @@ final class LockBugs {
                         .from(1400)
                         .by(
                                 new Patch(
-                                        "node/LeaseClock.java", "private final KvStateMachine", "final KvStateMachine"),
+                                        "node/write/LeaseClock.java",
+                                        "private final KvStateMachine",
+                                        "final KvStateMachine"),
                                 new Patch(
-                                        "node/Proposals.java",
+                                        "node/write/Proposals.java",
                                         "        int version = CommandCodec.version(command);\n",
                                         """
                                         try {

@@ -17,7 +17,7 @@ final class RenewalBugs {
         return List.of(
                 simulated("a renewal waits for earlier entries to be applied", CATEGORY, "RenewalsDoNotWait")
                         .from(FIRST_SEED)
-                        .by("node/EarlyRenewals.java", "!certain.isEmpty()", "false"),
+                        .by("node/write/EarlyRenewals.java", "!certain.isEmpty()", "false"),
                 simulated("an unapplied renewal does not extend the lease", CATEGORY, "RenewalsDoNotWait")
                         .from(FIRST_SEED)
                         .by(FORECAST, "Math.max(storedDeadline, earlier.renewedDeadline)", "storedDeadline"),
@@ -43,7 +43,10 @@ final class RenewalBugs {
     }
 
     private static Bug ignoring(String what, String test, String snippet, String replacement) {
-        return tested("an early renewal ignores " + what, CATEGORY, "node.EarlyRenewalsTest." + test + "IsNotConfirmed")
+        return tested(
+                        "an early renewal ignores " + what,
+                        CATEGORY,
+                        "node.loop.EarlyRenewalsTest." + test + "IsNotConfirmed")
                 .by(FORECAST, snippet, replacement);
     }
 }

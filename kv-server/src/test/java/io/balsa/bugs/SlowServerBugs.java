@@ -8,9 +8,9 @@ import java.util.List;
 final class SlowServerBugs {
     private static final String CATEGORY = "slow servers";
     private static final String RESPONSE_TEST =
-            "node.BlockedLoopTest.eachResponseLeavesTheEventLoopBeforeTheNextFlushBegins";
+            "node.loop.BlockedLoopTest.eachResponseLeavesTheEventLoopBeforeTheNextFlushBegins";
     private static final String STALL_TEST =
-            "node.BlockedLoopTest.stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome";
+            "node.loop.BlockedLoopTest.stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome";
     private static final String POLICY = "handover/HandoverPolicy.java";
     private static final String POLICY_TEST = "handover.HandoverPolicyTest.";
 
@@ -19,14 +19,14 @@ final class SlowServerBugs {
     static List<Bug> all() {
         return List.of(
                 tested("flushes follow each other without a poll", CATEGORY, RESPONSE_TEST)
-                        .by("node/RaftThread.java", "hasMoreWork || flushes || inbox.needsTurn()", "hasMoreWork"),
+                        .by("node/loop/RaftThread.java", "hasMoreWork || flushes || inbox.needsTurn()", "hasMoreWork"),
                 tested("responses wait for the next flush", CATEGORY, RESPONSE_TEST)
                         .by(
-                                "node/RaftThread.java",
+                                "node/loop/RaftThread.java",
                                 "turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS",
                                 "false"),
                 tested("a stalled server reports a logged write as not applied", CATEGORY, STALL_TEST)
-                        .by("node/QueuedRequest.java", " && start()", ""),
+                        .by("node/loop/QueuedRequest.java", " && start()", ""),
                 tested(
                                 "a leader trusts reports from before it became slow",
                                 CATEGORY,

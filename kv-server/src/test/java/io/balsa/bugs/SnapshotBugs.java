@@ -100,7 +100,7 @@ final class SnapshotBugs {
                                         + " reception.lastIncluded.index());"),
                 simulated("the log is compacted beyond the checkpoint", "28", "NoHoleInTheLog", "Check")
                         .by(
-                                "node/Compaction.java",
+                                "node/loop/Compaction.java",
                                 "Math.min(log.lastIndex() - retained, log.checkpointIndex());",
                                 "log.lastIndex() - retained;"),
                 simulated("nextIndex is not advanced after a snapshot", "16", "SnapshotOnlyWhereNeeded")
@@ -126,7 +126,7 @@ final class SnapshotBugs {
                                 "NoDivergence",
                                 "Monotonicity",
                                 "Check")
-                        .by("node/RaftLoop.java", "        stateMachine.reload();\n", ""),
+                        .by("node/loop/RaftLoop.java", "        stateMachine.reload();\n", ""),
                 simulated(
                                 "old entries stay in memory after a snapshot",
                                 "29",
@@ -150,7 +150,7 @@ final class SnapshotBugs {
                                 "InstallOnlyWhatIsMissing")
                         .within(300)
                         .by(
-                                "node/RaftLoop.java",
+                                "node/loop/RaftLoop.java",
                                 "snapshots.install(snapshot.transfer(), snapshot.lastIncluded());",
                                 "storage.reset(snapshot.lastIncluded());"
                                         + " snapshots.install(snapshot.transfer(), snapshot.lastIncluded());"),

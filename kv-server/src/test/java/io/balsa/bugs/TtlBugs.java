@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Planted bugs that expire keys too early, too late, or only on some servers. */
 final class TtlBugs {
-    private static final String TIME = "node/LeaseClock.java";
+    private static final String TIME = "node/write/LeaseClock.java";
     private static final String TABLE = "kv/machine/LeaseTable.java";
 
     private TtlBugs() {}
@@ -22,7 +22,7 @@ final class TtlBugs {
                 tested(
                                 "lease time includes a leader's pause",
                                 "63",
-                                "node.LeaseClockTest.leaderStallDoesNotExpireLeases")
+                                "node.loop.LeaseClockTest.leaderStallDoesNotExpireLeases")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
                 simulated("a new leader commits lease time from its earlier term", "57", "LeasesLastTheirTtl")
                         .from(590)

@@ -1,8 +1,8 @@
 package io.balsa.sim;
 
-import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
+import io.balsa.node.loop.Compaction;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadLeaseConfig;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.balsa.sim;
 
 import io.balsa.kv.machine.Reference;
-import io.balsa.node.Compaction;
-import io.balsa.node.Input;
 import io.balsa.node.Observer;
-import io.balsa.node.RaftLoop;
 import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterRecorder;
+import io.balsa.node.loop.Compaction;
+import io.balsa.node.loop.Input;
+import io.balsa.node.loop.RaftLoop;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;

@@ -3,8 +3,8 @@ package io.balsa.sim;
 import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.MemoryState;
-import io.balsa.node.Input;
 import io.balsa.node.Snapshots;
+import io.balsa.node.loop.Input;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;

@@ -3,8 +3,8 @@ package io.balsa.server.check;
 import static io.balsa.logging.ServerLog.LOG;
 
 import io.balsa.http.HttpConfig;
-import io.balsa.node.Compaction;
 import io.balsa.node.StorageException;
+import io.balsa.node.loop.Compaction;
 import io.balsa.server.auth.OperatorToken;
 import io.balsa.server.check.StartupReport.Item;
 import io.balsa.server.check.StartupReport.Severity;

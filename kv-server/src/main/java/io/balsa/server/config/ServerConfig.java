@@ -1,8 +1,8 @@
 package io.balsa.server.config;
 
 import io.balsa.admission.ClientLimits;
-import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
+import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.tls.TlsConfig;

@@ -3,8 +3,8 @@ package io.balsa.server.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.admission.ClientLimits;
-import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
+import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;

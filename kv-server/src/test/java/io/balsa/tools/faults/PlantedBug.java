@@ -39,13 +39,14 @@ public enum PlantedBug {
     /** Serves linearizable reads as stale reads. */
     LOCAL_READS(
             "reads skip the quorum check",
-            new Patch("node/RaftLoop.java", "reads.add(query, consistency,", "reads.add(query, Consistency.STALE,")),
+            new Patch(
+                    "node/loop/RaftLoop.java", "reads.add(query, consistency,", "reads.add(query, Consistency.STALE,")),
     /** Serves corrupt values, even when its state hash differs from that of the majority. */
     NO_CHECKSUMS(
             "checksums and state hashes are not verified",
             new Patch("storage/state/Segment.java", "if (bytes.getInt(at) != checksum) {", "if (false) {"),
             new Patch(
-                    "node/RaftLoop.java",
+                    "node/loop/RaftLoop.java",
                     "Divergence own = raft.digests().ownDivergence();",
                     "Divergence own = null;")),
     /** Causes lost updates in transactions with several conditions. */

@@ -1,7 +1,0 @@
-package io.balsa.node;
-
-/** An event for the Raft loop to process, such as peer messages, a tick or a client request. */
-@FunctionalInterface
-public interface Input {
-    void accept(RaftLoop loop);
-}

@@ -1,0 +1,383 @@
+package io.balsa.node.loop;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.Query;
+import io.balsa.node.ChangeResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.CorruptStoreException;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.OptionalRead;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.Snapshots;
+import io.balsa.node.StallGuard;
+import io.balsa.node.Timeouts;
+import io.balsa.node.WriteRequest;
+import io.balsa.node.WriteResult;
+import io.balsa.raft.Envelope;
+import io.balsa.raft.Membership;
+import io.balsa.raft.MembershipChange;
+import io.balsa.raft.Message;
+import io.balsa.raft.NodeId;
+import io.balsa.raft.SnapshotChunk;
+import io.balsa.raft.SnapshotTransferId;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link RaftLoop} on the only thread that may access Raft and the state machine. An iteration (turn) runs at
+ * each tick and whenever inputs arrive. Other threads submit inputs through a bounded inbox.
+ *
+ * <p>The thread is an event loop that also serves sockets. It gets control after every flush of the log, so that the
+ * next turn sees what has arrived, and before a flush that would delay responses.
+ *
+ * <p>After a violated invariant or a disk failure, the loop's state cannot be trusted. The loop stops, and
+ * {@code onFailure} is called to halt the server.
+ */
+public final class RaftThread implements Node, Snapshots.Outcomes {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
+
+    /** A flush of at least this duration is worth a short wait for the followers; see {@link #lingerNanos}. */
+    private static final long SLOW_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private static final int LINGER_DIVISOR = 12;
+
+    /** How long a request to start a leadership transfer may be queued. */
+    private static final long TRANSFER_MILLIS_MAX = 5_000;
+
+    private final RaftLoop loop;
+    private final ScheduledExecutorService thread;
+    private final Inbox inbox;
+    private final StallGuard guard;
+    private final Consumer<Throwable> onFailure;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile NodeStatus status;
+
+    private volatile boolean halted;
+
+    // The following fields are used only by the Raft thread.
+    private long nextTick = System.nanoTime() + TICK_NANOS;
+    private long turnNanos;
+    private long lastFlushNanos;
+    private boolean hasMoreWork;
+
+    /** Whether the next step is already scheduled, so that ticks and wake-ups must not start a turn. */
+    private boolean isYielding;
+
+    private boolean finished;
+
+    /**
+     * Creates the runner, which stays idle until {@link #start}.
+     *
+     * @param thread a single-threaded executor, which may also run other non-blocking tasks
+     * @param requestsMax the maximum number of queued client requests; further ones are rejected as busy
+     * @param messagesMax the maximum number of queued batches of peer messages; further ones are dropped
+     */
+    public RaftThread(
+            RaftLoop loop,
+            ScheduledExecutorService thread,
+            StallGuard guard,
+            int requestsMax,
+            int messagesMax,
+            Consumer<Throwable> onFailure) {
+        this.loop = loop;
+        this.thread = thread;
+        this.guard = guard;
+        this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
+        this.onFailure = onFailure;
+        this.status = loop.status();
+    }
+
+    public void start() {
+        thread.execute(() -> {
+            Thread.currentThread().setName("raft");
+            nextTick = System.nanoTime() + TICK_NANOS;
+            scheduleTick();
+        });
+    }
+
+    private void scheduleTick() {
+        long delayNanos = nextTick - System.nanoTime();
+        schedule(this::tick, delayNanos > 0 ? delayNanos : TICK_NANOS);
+    }
+
+    /** Runs a step after the event loop has polled its sockets, which {@code execute} would not allow it to do. */
+    private void schedule(Runnable step, long delayNanos) {
+        ScheduledFuture<?> unused = thread.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void tick() {
+        turnIfNeeded();
+        scheduleTick();
+    }
+
+    private void resume() {
+        isYielding = false;
+        turnIfNeeded();
+    }
+
+    private void turnIfNeeded() {
+        if (isYielding) {
+            return;
+        }
+        List<Input> inputs = inbox.take();
+        turnNanos = System.nanoTime();
+        boolean isTick = addTicks(inputs);
+        if (!hasMoreWork && inputs.isEmpty()) {
+            inbox.turnFinished(loop.settledIndex());
+            return;
+        }
+        RaftLoop.Turn turn = loop.beginTurn(inputs);
+        if (turn.ready().hardState() != null) {
+            // A deposed leader must not keep claiming to lead while it stores the new term.
+            status = status.with(loop.leadership());
+        }
+        if (turn.ready().needsWrite() && (turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS)) {
+            isYielding = true;
+            // The second hop lets connections send what they have written during the poll.
+            schedule(() -> thread.execute(() -> run(() -> finish(turn, isTick))), 0);
+        } else {
+            finish(turn, isTick);
+        }
+    }
+
+    /** Adds the time since the last tick to a turn's inputs. Returns false if no tick is due. */
+    private boolean addTicks(List<Input> inputs) {
+        long lateNanos = turnNanos - nextTick;
+        if (lateNanos < 0) {
+            return false;
+        }
+        int due = (int) Math.min(Integer.MAX_VALUE, 1 + lateNanos / TICK_NANOS);
+        nextTick += due * TICK_NANOS;
+        // A leader whose backlog makes its turns long runs several ticks, to keep its periodic work on time.
+        int ticks = hasMoreWork && status.isLeader() ? Math.min(due, loop.heartbeatTicks) : 1;
+        if (due > ticks) {
+            inputs.add(0, blocked -> blocked.missedTicks(due - ticks));
+        }
+        inputs.addAll(Collections.nCopies(ticks, RaftLoop::tick));
+        return true;
+    }
+
+    private void finish(RaftLoop.Turn turn, boolean isTick) {
+        boolean flushes = turn.ready().needsWrite();
+        long startedAt = System.nanoTime();
+        hasMoreWork = loop.finishTurn(turn);
+        long endedAt = System.nanoTime();
+        guard.turnFinished(endedAt);
+        if (flushes) {
+            lastFlushNanos = endedAt - startedAt;
+        }
+        if (isTick || !turn.ready().transitions().isEmpty()) {
+            status = loop.status();
+        }
+        isYielding = hasMoreWork || flushes || inbox.needsTurn();
+        if (isYielding) {
+            schedule(this::resume, flushes ? lingerNanos() : 0);
+        } else {
+            inbox.turnFinished(loop.settledIndex());
+        }
+    }
+
+    /**
+     * Returns how long to wait after a flush. Equally slow followers acknowledge just after the leader's own flush. If
+     * the next one had begun by then, their writes would wait for it too.
+     */
+    private long lingerNanos() {
+        return lastFlushNanos >= SLOW_FLUSH_NANOS && !hasMoreWork && loop.awaitsAcknowledgements()
+                ? Math.min(lastFlushNanos / LINGER_DIVISOR, 2 * TICK_NANOS)
+                : 0;
+    }
+
+    /** Runs a step of the loop and reports any failure, because the executor would only log it. */
+    private void run(Runnable step) {
+        if (finished || halted) { // Leave the queued requests for close(), which rejects them.
+            return;
+        }
+        try {
+            step.run();
+        } catch (CorruptStoreException corruption) {
+            try {
+                loop.stop(); // The server may restart in this process, so complete all pending requests.
+            } finally {
+                end();
+            }
+            onFailure.accept(corruption);
+        } catch (Throwable failure) { // A violated invariant is an Error, and must also halt the server.
+            fail(failure);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        halted = true;
+        end();
+        onFailure.accept(failure);
+    }
+
+    /** Stops the Raft loop without completing pending requests. Thread-safe. {@link #close} must follow. */
+    public void halt() {
+        halted = true;
+    }
+
+    private void end() {
+        finished = true;
+        ended.countDown();
+    }
+
+    /** Stops the loop and completes all pending requests. Blocks until the current iteration has finished. */
+    public void close() throws InterruptedException {
+        inbox.close();
+        thread.execute(() -> {
+            if (!finished) {
+                try {
+                    if (!halted) {
+                        loop.stop();
+                        status = loop.status();
+                    }
+                } finally {
+                    end();
+                }
+            }
+        });
+        ended.await();
+        if (halted) {
+            return;
+        }
+        for (Input left : inbox.take()) {
+            left.accept(loop); // The stopped loop rejects the request.
+        }
+    }
+
+    @Override
+    public void write(WriteRequest request, Consumer<WriteResult> reply) {
+        submit(new QueuedRequest<>(
+                request.timeoutMillis(),
+                QueuedRequest.WRITE,
+                reply,
+                (ticks, then) -> loop.write(request.command(), request.since(), ticks, then)));
+    }
+
+    @Override
+    public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
+        submit(new QueuedRequest<>(
+                timeoutMillis,
+                ReadResult.Refused::new,
+                reply,
+                (ticks, then) -> loop.read(query, consistency, ticks, OptionalRead.like(reply, then))));
+    }
+
+    @Override
+    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
+        int graceTicks = (int) (LOCK_WAIT_GRACE_MILLIS / Timeouts.TICK_MILLIS);
+        submit(new QueuedRequest<>(
+                timeoutMillis + LOCK_WAIT_GRACE_MILLIS,
+                ReadResult.Refused::new,
+                reply,
+                (ticks, then) -> loop.awaitLock(lease, keepsQueueEntry, Math.max(1, ticks - graceTicks), then)));
+    }
+
+    @Override
+    public void transferLeadership(@Nullable NodeId target, Consumer<Boolean> reply) {
+        submit(new QueuedRequest<>(
+                TRANSFER_MILLIS_MAX,
+                (reason, leader, term) -> false,
+                reply,
+                (ticks, then) -> then.accept(loop.transferLeadership(target))));
+    }
+
+    @Override
+    public void change(
+            MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
+        submit(new QueuedRequest<>(
+                timeoutMillis,
+                QueuedRequest.CHANGE,
+                reply,
+                (ticks, then) -> loop.change(change, expectedRevision, ticks, then)));
+    }
+
+    private void submit(QueuedRequest<?> request) {
+        Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.request(unused -> request.run(turnNanos));
+        if (refusal == null) {
+            guard.track(request);
+        } else {
+            request.fail(refusal, false, status());
+        }
+    }
+
+    /** Sets the initial membership on a server that is waiting for its cluster to be bootstrapped. */
+    public void initializeMembership(Membership first) {
+        inbox.message(loop -> loop.initializeMembership(first));
+    }
+
+    /** Queues messages from other servers. Returns false and drops them if the inbox is full or closed. */
+    public boolean receive(List<Envelope> envelopes) {
+        Input input = loop -> loop.receive(envelopes);
+        if (envelopes.size() == 1
+                && envelopes.get(0).message() instanceof Message.AppendEntriesReply reply
+                && reply.success()) {
+            return inbox.acknowledgement(input, reply.matchIndex());
+        }
+        return inbox.message(input);
+    }
+
+    /** Reports that the store's files were deleted or moved; see {@link RaftLoop#dataMissing}. */
+    public void dataMissing() {
+        inbox.report(RaftLoop::dataMissing);
+    }
+
+    public void connectionClosed(NodeId peer) {
+        inbox.message(loop -> loop.connectionClosed(peer));
+    }
+
+    @Override
+    public void read(SnapshotChunk chunk) {
+        inbox.report(loop -> loop.snapshotResults().read(chunk));
+    }
+
+    @Override
+    public void readFailed(SnapshotTransferId transfer) {
+        inbox.report(loop -> loop.snapshotResults().readFailed(transfer));
+    }
+
+    @Override
+    public void stored(SnapshotTransferId transfer, long offset, boolean complete) {
+        inbox.report(loop -> loop.snapshotResults().stored(transfer, offset, complete));
+    }
+
+    @Override
+    public void rejected(SnapshotTransferId transfer) {
+        inbox.report(loop -> loop.snapshotResults().rejected(transfer));
+    }
+
+    @Override
+    public Access access() {
+        return loop.stateMachine.access();
+    }
+
+    @Override
+    public NodeStatus status() {
+        return guard.reported(status);
+    }
+
+    /** Returns the current status, not that of the last tick. Call only on the Raft thread, between loop iterations. */
+    public NodeStatus statusNow() {
+        return loop.status();
+    }
+
+    /**
+     * Returns the time since the Raft loop last finished an iteration, which keeps growing while the disk is stalled.
+     */
+    public long lastTurnAgeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - guard.lastTurnNanos());
+    }
+
+    public StallGuard stallGuard() {
+        return guard;
+    }
+}

@@ -1,0 +1,77 @@
+package io.balsa.node.write;
+
+import io.balsa.node.WriteResult;
+import io.balsa.raft.Proposal;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Holds writes that arrive while no leader is known or a leadership transfer is in progress. They wait for up to one
+ * election timeout, so that their clients learn of the new leader immediately instead of polling. Held writes are not
+ * in the log. Used only by the Raft thread.
+ */
+final class HeldWrites {
+    /**
+     * A write that waits for a leader.
+     *
+     * @param deadlineTick the tick at which the client's request times out
+     * @param leaderDeadlineTick the tick at which the write is rejected if there is still no leader
+     */
+    record Held(ByteBuffer command, long deadlineTick, long leaderDeadlineTick, Consumer<WriteResult> reply) {}
+
+    /** Is told the result when a held write is finally proposed. */
+    interface Listener {
+        void accept(Held write, Proposal proposal);
+    }
+
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final Proposals proposals;
+    private final int leaderWaitTicks;
+
+    /** @param leaderWaitTicks the maximum time that a write waits for a leader */
+    HeldWrites(Proposals proposals, int leaderWaitTicks) {
+        this.proposals = proposals;
+        this.leaderWaitTicks = leaderWaitTicks;
+    }
+
+    int size() {
+        return held.size();
+    }
+
+    /** Returns whether a proposal failed only because no leader is known or a leadership transfer is in progress. */
+    static boolean isAwaitingLeader(Proposal proposal) {
+        return proposal instanceof Proposal.Transferring
+                || (proposal instanceof Proposal.NotLeader notLeader && notLeader.leader() == null);
+    }
+
+    void add(ByteBuffer command, long tick, int timeoutTicks, Consumer<WriteResult> reply) {
+        held.add(new Held(command, tick + timeoutTicks, tick + Math.min(timeoutTicks, leaderWaitTicks), reply));
+    }
+
+    /** Proposes the held writes in arrival order, unless there is still no leader or a transfer is in progress. */
+    void propose(Listener listener) {
+        while (!held.isEmpty()) {
+            Proposal proposal = proposals.propose(held.getFirst().command());
+            if (isAwaitingLeader(proposal)) {
+                return;
+            }
+            listener.accept(held.removeFirst(), proposal);
+        }
+    }
+
+    /** Proposes each write whose waiting time has expired one last time, and reports the result even if it fails. */
+    void expire(long tick, Listener listener) {
+        List<Held> expired = new ArrayList<>();
+        held.removeIf(write -> write.leaderDeadlineTick() <= tick && expired.add(write));
+        expired.forEach(write -> listener.accept(write, proposals.propose(write.command())));
+    }
+
+    List<Held> drain() {
+        List<Held> all = List.copyOf(held);
+        held.clear();
+        return all;
+    }
+}

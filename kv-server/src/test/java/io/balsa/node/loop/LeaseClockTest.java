@@ -1,0 +1,128 @@
+package io.balsa.node.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MemoryState;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.Observer;
+import io.balsa.node.Transport;
+import io.balsa.node.VoterRecorder;
+import io.balsa.node.WriteResult;
+import io.balsa.raft.Envelope;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** How time passes for the leases of a server that leads alone, on a clock of the test's own. */
+final class LeaseClockTest {
+    private static final NodeId SELF = new NodeId(1);
+    private static final int TURN_MILLIS = 50;
+
+    private final MemoryLog log = new MemoryLog();
+    private final KvStateMachine stateMachine = new KvStateMachine(new MemoryState());
+    private long millis = 1_000;
+
+    private final Transport transport = new Transport() {
+        @Override
+        public void send(List<Envelope> envelopes) {}
+
+        @Override
+        public int commandVersionOf(NodeId server) {
+            return CommandVersions.LEASES;
+        }
+    };
+
+    private final RaftLoop loop = TestLoop.of(
+            stateMachine, log, VoterRecorder.NONE, transport, new Observer() {}, () -> millis * 1_000_000, SELF);
+
+    @BeforeEach
+    void lead() {
+        while (!loop.status().isLeader()) {
+            pass(TURN_MILLIS);
+        }
+        pass(1_000);
+    }
+
+    private void pass(long duration) {
+        for (long passed = 0; passed < duration; passed += TURN_MILLIS) {
+            millis += TURN_MILLIS;
+            loop.turn(List.of(RaftLoop::tick));
+        }
+    }
+
+    /** The process does nothing for so long. */
+    private void stall(long duration) {
+        millis += duration;
+    }
+
+    private Outcome write(Command command) {
+        List<WriteResult> results = new ArrayList<>();
+        loop.turn(List.of(loop -> loop.write(CommandCodec.encode(command), 1_000, results::add)));
+        loop.turn(List.of());
+        return ((WriteResult.Applied) results.get(0)).outcome();
+    }
+
+    private long grant(long ttl) {
+        return ((Outcome.Granted) write(new LeaseCommand.Grant(ttl))).lease();
+    }
+
+    private boolean isAlive(long lease) {
+        Command put = new Command.Put(Key.of("k"), ByteBuffer.allocate(0), Precondition.NONE, false);
+        return write(new Command.WithLease(lease, 0, put)) instanceof Outcome.Written;
+    }
+
+    @Test
+    void leaseExpiresShortlyAfterItsTtlAndNotBefore() {
+        long lease = grant(5_000);
+        pass(4_950);
+        assertThat(isAlive(lease)).isTrue();
+        pass(200);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void leaderStallDoesNotExpireLeases() {
+        long lease = grant(5_000);
+        pass(1_000);
+        stall(60_000);
+        assertThat(isAlive(lease)).isTrue();
+        pass(3_000);
+        assertThat(write(new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
+    }
+
+    @Test
+    void timeElapsedBeforeAGrantDoesNotShortenTheLease() {
+        grant(60_000);
+        for (long i = 0; i < 20; i++) {
+            pass(i * TURN_MILLIS);
+            long lease = grant(1_000);
+            pass(1_000);
+            assertThat(isAlive(lease)).as("behind %s ms", i * TURN_MILLIS).isTrue();
+        }
+    }
+
+    @Test
+    void leaderAppendsLeaseClockEntriesToTheLogOnlyWhileLeasesExist() {
+        long before = log.last().index();
+        pass(60_000);
+        assertThat(log.last().index()).isEqualTo(before);
+        long lease = grant(3_600_000);
+        before = log.last().index();
+        pass(60_000);
+        assertThat(log.last().index() - before).isBetween(55L, 60L);
+        write(new LeaseCommand.Revoke(lease));
+        before = log.last().index();
+        pass(60_000);
+        assertThat(log.last().index()).isEqualTo(before);
+    }
+}
