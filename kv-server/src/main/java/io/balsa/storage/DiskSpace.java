@@ -6,7 +6,7 @@ import io.balsa.node.SpaceStatus;
 import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.LmdbLog;
-import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.SnapshotSpace;
 import io.balsa.storage.state.StoredState;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class DiskSpace implements SpaceStatus {
     private static final long RETAINABLE_LOG_BYTES_MIN = 16 << 20;
 
     private static final long LOG_SPARE_BYTES_MIN = 8 << 20;
-    private static final long STATE_SPARE_BYTES_MIN = 2 * LmdbState.TABLE_BYTES_DEFAULT;
+    private static final long STATE_SPARE_BYTES_MIN = 2 * BufferedState.TABLE_BYTES_DEFAULT;
 
     /**
      * One measurement of disk usage, in bytes.
@@ -66,7 +66,7 @@ public final class DiskSpace implements SpaceStatus {
     private final DataDirectory directory;
     private final SnapshotSpace snapshotSpace;
     private final LmdbLog log;
-    private final LmdbState state;
+    private final BufferedState state;
     private final Limits limits;
     private final ReserveFile reserve;
 
@@ -77,7 +77,7 @@ public final class DiskSpace implements SpaceStatus {
     private volatile long freeSpaceBytes = Long.MAX_VALUE;
     private volatile DiskUsage usage = DiskUsage.UNKNOWN;
 
-    public DiskSpace(DataDirectory directory, LmdbLog log, LmdbState state, Limits limits) {
+    public DiskSpace(DataDirectory directory, LmdbLog log, BufferedState state, Limits limits) {
         this.directory = directory;
         this.log = log;
         this.state = state;

@@ -7,8 +7,8 @@ import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import io.balsa.storage.state.SnapshotWriter;
 import io.balsa.storage.state.StoredState;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class Shrink {
         Scrub.run(directory);
         long bytesBefore = fileBytes();
         long liveBytes;
-        try (LmdbState state = LmdbState.open(directory, CheckpointObserver.NONE)) {
+        try (BufferedState state = BufferedState.open(directory, CheckpointObserver.NONE)) {
             state.releaseFreePages();
             shrinkLog(state);
             state.collectGarbage();
@@ -80,7 +80,7 @@ public final class Shrink {
             liveBytes = state.liveBytes();
             long copyBytes = state.usedBytes() - state.freePageBytes();
             if (state.durableIndex() > 0 && FileBlocks.freeBytes(directory.path()) > copyBytes + COPY_MARGIN_BYTES) {
-                SnapshotWriter.copy(state, directory.incomingState(), LmdbState.MAP_BYTES_DEFAULT);
+                SnapshotWriter.copy(state, directory.incomingState(), BufferedState.MAP_BYTES_DEFAULT);
             }
         }
         if (Files.exists(draft)) {
@@ -89,7 +89,7 @@ public final class Shrink {
         return new Result(bytesBefore, fileBytes(), liveBytes);
     }
 
-    private void shrinkLog(LmdbState state) throws IOException {
+    private void shrinkLog(BufferedState state) throws IOException {
         try (LmdbLog log = LmdbLog.open(directory, CommitObserver.NONE)) {
             log.finishInstall(state.installed());
             log.copyTo(draft, state.durableIndex());

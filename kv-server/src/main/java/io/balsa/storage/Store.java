@@ -17,8 +17,8 @@ import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.TailFile;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.LmdbSnapshots;
-import io.balsa.storage.state.LmdbState;
 import io.balsa.storage.state.SnapshotObserver;
 import io.balsa.storage.state.SnapshotWriter;
 import io.balsa.storage.state.StoredState;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Store implements AutoCloseable {
     /** The sizes of LMDB's memory maps in bytes. They reserve only address space, and limit the size of each file. */
     public record MapBytes(long log, long state) {
-        public static final MapBytes DEFAULT = new MapBytes(LmdbLog.MAP_BYTES_DEFAULT, LmdbState.MAP_BYTES_DEFAULT);
+        public static final MapBytes DEFAULT = new MapBytes(LmdbLog.MAP_BYTES_DEFAULT, BufferedState.MAP_BYTES_DEFAULT);
     }
 
     /**
@@ -76,13 +76,13 @@ public final class Store implements AutoCloseable {
 
     private final DataDirectory directory;
     private final LmdbLog log;
-    private final LmdbState state;
+    private final BufferedState state;
     private final Config config;
     private final DiskSpace space;
     private final IdentityVoterRecorder voterRecorder;
     private @Nullable LmdbSnapshots snapshots;
 
-    private Store(DataDirectory directory, LmdbLog log, LmdbState state, Config config, StoreObserver observer) {
+    private Store(DataDirectory directory, LmdbLog log, BufferedState state, Config config, StoreObserver observer) {
         this.directory = directory;
         this.log = log;
         this.state = state;
@@ -114,17 +114,17 @@ public final class Store implements AutoCloseable {
 
     private static Store open(DataDirectory directory, Config config, StoreObserver observer) {
         LmdbLog log = null;
-        LmdbState state = null;
+        BufferedState state = null;
         try {
             DamageRules.checkFiles(directory);
             if (config.scrub()) {
                 observer.scrubbed(Scrub.run(directory));
             }
             log = LmdbLog.open(directory, config.mapBytes().log(), observer);
-            state = LmdbState.open(
+            state = BufferedState.open(
                     directory,
                     config.mapBytes().state(),
-                    LmdbState.TABLE_BYTES_DEFAULT,
+                    BufferedState.TABLE_BYTES_DEFAULT,
                     config.writeBufferBytes(),
                     observer);
             return new Store(directory, log, state, config, observer);
@@ -284,7 +284,7 @@ public final class Store implements AutoCloseable {
                 new TailFile(directory.log()).lastAppended(), log.hardState().currentTerm(), log.last());
     }
 
-    /** See {@link LmdbState#requestCheckpoint}. Thread-safe. */
+    /** See {@link BufferedState#requestCheckpoint}. Thread-safe. */
     public long requestCheckpoint() {
         return state.requestCheckpoint();
     }

@@ -3,15 +3,15 @@
  *
  * <p>The log and the state use separate LMDB environments because their write patterns differ.
  * {@link io.balsa.storage.log.LmdbLog} makes one durable write per turn, which clients wait for. It appends to a
- * write-ahead log, whose entries move to LMDB in bulk. {@link io.balsa.storage.state.LmdbState} buffers changes in
+ * write-ahead log, whose entries move to LMDB in bulk. {@link io.balsa.storage.state.BufferedState} buffers changes in
  * memory and checkpoints them in the background. It appends records, because writing them in key order would touch one
  * page each, and locates them with an in-memory index. After a restart, the changes since the last checkpoint are
- * replayed from the log, so the log may be compacted only up to {@link io.balsa.storage.state.LmdbState#durableIndex}.
+ * replayed from the log, so the log may be compacted only up to {@link io.balsa.storage.state.BufferedState#durableIndex}.
  *
  * <pre>
  *              Raft thread                                         checkpointer thread
  *  write() ──▶ LmdbLog ──one flush──▶ log/tail ──batched commit──────▶ log/
- *  put() ────▶ LmdbState: active table
+ *  put() ────▶ BufferedState: active table
  *  applied() ─▶    when full, it becomes the flushing table ─────▶ one commit of table + index ──▶ state/
  *  get() ────▶ active, else flushing, else state/
  *

@@ -168,7 +168,7 @@ final class SnapshotBugs {
                 tested(
                                 "a reverse scan skips the long keys that share a chunk with its end",
                                 "76",
-                                "storage.state.LmdbStateTest.stateMatchesAMapWithKeysAroundChunkBoundaries")
+                                "storage.state.BufferedStateTest.stateMatchesAMapWithKeysAroundChunkBoundaries")
                         .by("storage/state/KeyNode.java", "row[LINK_BYTES - 1]++;", ""));
     }
 }

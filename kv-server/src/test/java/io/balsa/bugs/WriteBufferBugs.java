@@ -10,7 +10,7 @@ final class WriteBufferBugs {
     private static final String VALUES = "storage/state/BufferedValues.java";
     private static final String DEFERRAL = "storage/state/CheckpointDeferral.java";
     private static final String MODEL =
-            "storage.state.LmdbStateTest.stateMatchesAMapWithLargeValuesInASmallWriteBuffer";
+            "storage.state.BufferedStateTest.stateMatchesAMapWithLargeValuesInASmallWriteBuffer";
     private static final String LIMITS = "storage.state.WriteBufferTest.";
 
     private WriteBufferBugs() {}

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.UnknownOutcomeException;
 import io.balsa.storage.Shrink;
-import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,8 +62,8 @@ record Recording(List<LocalNode> nodes, List<Image> older, List<Image> crashed, 
     }
 
     private static long appliedIndex(LocalNode node) {
-        try (LmdbState state =
-                LmdbState.open(node.data.resolve("state"), 1 << 30, 1 << 20, System::nanoTime, nanos -> {})) {
+        try (BufferedState state =
+                BufferedState.open(node.data.resolve("state"), 1 << 30, 1 << 20, System::nanoTime, nanos -> {})) {
             return state.lastApplied();
         }
     }

@@ -10,8 +10,8 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -113,7 +113,7 @@ final class CrashTest {
     private void verify(Load load, long written, long checkpointed) {
         try (DataDirectory opened = DataDirectory.open(directory, "crash", NODE);
                 LmdbLog log = LmdbLog.open(opened, MAP_BYTES, CommitObserver.NONE);
-                LmdbState state = LmdbState.open(opened, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE)) {
+                BufferedState state = BufferedState.open(opened, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE)) {
             assertThat(log.last().index()).isGreaterThanOrEqualTo(written);
             assertThat(state.lastApplied()).isBetween(checkpointed, log.last().index());
             assertThat(log.hardState().currentTerm()).isEqualTo(log.last().term());
@@ -143,8 +143,8 @@ final class CrashTest {
             Load load = Load.valueOf(args[1]);
             try (DataDirectory opened = DataDirectory.open(Path.of(args[0]), "crash", NODE);
                     LmdbLog log = LmdbLog.open(opened, MAP_BYTES, CommitObserver.NONE);
-                    LmdbState state =
-                            LmdbState.open(opened, MAP_BYTES, TABLE_BYTES, load.bufferBytes, CheckpointObserver.NONE)) {
+                    BufferedState state = BufferedState.open(
+                            opened, MAP_BYTES, TABLE_BYTES, load.bufferBytes, CheckpointObserver.NONE)) {
                 state.setAmpleSpace(true);
                 if (state.lastApplied() < log.last().index()) {
                     for (LogEntry entry :
@@ -175,7 +175,7 @@ final class CrashTest {
             }
         }
 
-        private static void apply(Load load, LmdbState state, long index) {
+        private static void apply(Load load, BufferedState state, long index) {
             while (!state.hasCapacity()) {
                 Thread.onSpinWait();
             }

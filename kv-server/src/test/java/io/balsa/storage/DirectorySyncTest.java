@@ -8,8 +8,8 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -115,7 +115,7 @@ final class DirectorySyncTest {
 
         private static void start(DataDirectory directory) {
             try (LmdbLog log = LmdbLog.open(directory, MAP_BYTES, CommitObserver.NONE);
-                    LmdbState state = LmdbState.open(directory, MAP_BYTES, 1 << 20, CheckpointObserver.NONE)) {
+                    BufferedState state = BufferedState.open(directory, MAP_BYTES, 1 << 20, CheckpointObserver.NONE)) {
                 assertThat(log.last().index()).isEqualTo(state.lastApplied());
                 System.out.write(READY.getBytes(StandardCharsets.UTF_8), 0, READY.length());
                 System.out.flush();

@@ -7,7 +7,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
-import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.BufferedState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ final class DiskSpaceTest {
                 LmdbLog log = LmdbLog.open(directory, MAP_BYTES, CommitObserver.NONE)) {
             changeAll(directory, 1, new byte[10_000]);
             long full;
-            try (LmdbState state = openState(directory)) {
+            try (BufferedState state = openState(directory)) {
                 full = state.liveBytes();
                 assertThat(full).isGreaterThan(2_000_000);
                 DiskSpace space = new DiskSpace(directory, log, state, new DiskSpace.Limits(full - 1, 1));
@@ -80,7 +80,7 @@ final class DiskSpaceTest {
                 assertThat(space.spaceAlarm()).isEqualTo(new SpaceAlarm(SpaceAlarm.Kind.QUOTA, full - 1, full));
             }
             changeAll(directory, 2, null);
-            try (LmdbState state = openState(directory)) {
+            try (BufferedState state = openState(directory)) {
                 DiskSpace space = new DiskSpace(directory, log, state, new DiskSpace.Limits(full - 1, 1));
                 space.measure();
                 assertThat(space.spaceAlarm()).isNull();
@@ -90,13 +90,13 @@ final class DiskSpaceTest {
         }
     }
 
-    private static LmdbState openState(DataDirectory directory) {
-        return LmdbState.open(directory, MAP_BYTES, 1 << 20, nanos -> {});
+    private static BufferedState openState(DataDirectory directory) {
+        return BufferedState.open(directory, MAP_BYTES, 1 << 20, nanos -> {});
     }
 
     /** @param value null: all are removed */
     private static void changeAll(DataDirectory directory, long index, byte @Nullable [] value) {
-        try (LmdbState state = openState(directory)) {
+        try (BufferedState state = openState(directory)) {
             for (int i = 0; i < 200; i++) {
                 byte[] key = ("key" + i).getBytes(StandardCharsets.UTF_8);
                 if (value == null) {

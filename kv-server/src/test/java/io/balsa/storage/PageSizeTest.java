@@ -11,8 +11,8 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -78,7 +78,7 @@ final class PageSizeTest {
         try (DataDirectory directory = DataDirectory.open(path, "kon-tiki", new NodeId(1))) {
             Scrub.run(directory);
             try (LmdbLog log = LmdbLog.open(directory, MAP_BYTES, CommitObserver.NONE);
-                    LmdbState state = LmdbState.open(
+                    BufferedState state = BufferedState.open(
                             directory.state(), MAP_BYTES, 8 << 20, nanos::get, CheckpointObserver.NONE)) {
                 assertHolds(log, state);
                 long first = log.last().index() + 1;
@@ -100,7 +100,7 @@ final class PageSizeTest {
         }
     }
 
-    private static void assertHolds(LmdbLog log, LmdbState state) {
+    private static void assertHolds(LmdbLog log, BufferedState state) {
         for (long index = 1; index <= log.last().index(); index++) {
             byte[] expected = Value.of(index);
             assertThat(Arrays.equals(state.get(Value.keyOf(index)), expected))

@@ -15,7 +15,7 @@ import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.StorageContract;
-import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.StateLayout;
 import io.balsa.storage.state.StoredState;
 import java.io.BufferedReader;
@@ -68,8 +68,8 @@ final class ScrubTest {
         log = Files.createDirectory(directory.resolve("log"));
     }
 
-    private LmdbState openState() {
-        return LmdbState.open(state, MAP_BYTES, 8 << 20, System::nanoTime, nanos -> {});
+    private BufferedState openState() {
+        return BufferedState.open(state, MAP_BYTES, 8 << 20, System::nanoTime, nanos -> {});
     }
 
     private static byte[] bytes(String text) {
@@ -92,7 +92,7 @@ final class ScrubTest {
         Map<String, Integer> expected = new HashMap<>();
         long index = 0;
         for (int round = 0; round < 60; round++) {
-            try (LmdbState opened = openState()) {
+            try (BufferedState opened = openState()) {
                 int changes = 1 + random.nextInt(300);
                 for (int i = 0; i < changes; i++) {
                     String key = "key/" + "x".repeat(random.nextInt(3) * 100) + random.nextInt(800);
@@ -274,7 +274,7 @@ final class ScrubTest {
 
     private void writeSmallState() {
         for (int round = 1; round <= 4; round++) {
-            try (LmdbState opened = openState()) {
+            try (BufferedState opened = openState()) {
                 for (int i = round - 1; i < KEYS; i += round) {
                     opened.put(bytes("key/" + (1000 + i)), bytes("value " + round + "x".repeat(i % 90)));
                 }
@@ -362,7 +362,7 @@ final class ScrubTest {
         }
 
         private static String digest(Path state, long index) {
-            try (LmdbState opened = LmdbState.open(state, MAP_BYTES, 8 << 20, System::nanoTime, nanos -> {})) {
+            try (BufferedState opened = BufferedState.open(state, MAP_BYTES, 8 << 20, System::nanoTime, nanos -> {})) {
                 StringBuilder all = new StringBuilder();
                 opened.scan(new byte[0], null, false, (key, value) -> {
                     all.append(new String(key, StandardCharsets.UTF_8))

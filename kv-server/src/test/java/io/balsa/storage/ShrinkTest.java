@@ -7,8 +7,8 @@ import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import io.balsa.testkit.SmallDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,7 +123,7 @@ final class ShrinkTest {
         try (SmallDisk disk = SmallDisk.mount(directory, 200)) {
             fill(directory, 600, 2);
             try (DataDirectory data = DataDirectory.openExisting(directory);
-                    LmdbState state = LmdbState.open(data, CheckpointObserver.NONE)) {
+                    BufferedState state = BufferedState.open(data, CheckpointObserver.NONE)) {
                 state.releaseFreePages();
             }
             disk.leaveFree(4);

@@ -8,8 +8,8 @@ import io.balsa.kv.QueryResult;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,7 @@ public class StateMachineBenchmark {
 
     private Path directory = Path.of(".");
     private @Nullable DataDirectory data;
-    private @Nullable LmdbState state;
+    private @Nullable BufferedState state;
     private @Nullable KvStateMachine machine;
     private List<ByteBuffer> commands = List.of();
     private List<Query> gets = List.of();
@@ -69,7 +69,7 @@ public class StateMachineBenchmark {
     public void open() throws IOException {
         directory = TemporaryDirectory.create();
         data = DataDirectory.open(directory.resolve("data"), "benchmark", new NodeId(1));
-        state = LmdbState.open(data, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE);
+        state = BufferedState.open(data, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE);
         machine = new KvStateMachine(state);
         for (long key = 0; key < keys; key++) {
             applyOne(machine, Samples.encodedPut(key));

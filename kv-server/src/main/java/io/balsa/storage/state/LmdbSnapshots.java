@@ -52,7 +52,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
     /** The transfer ID for backups, which no leader ever uses. */
     private static final SnapshotTransferId BACKUP_TRANSFER = new SnapshotTransferId(0, 0);
 
-    private final LmdbState state;
+    private final BufferedState state;
     private final Path incoming;
     private final SnapshotSpace space;
     private final long mapBytes;
@@ -94,7 +94,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
      * @param onFailure called if a task fails fatally, in which case the server must halt
      */
     public LmdbSnapshots(
-            LmdbState state,
+            BufferedState state,
             SnapshotSpace space,
             long mapBytes,
             long bytesPerSecond,

@@ -14,7 +14,7 @@ public final class SnapshotSpace {
     /** A leader retries far more often. Without a chunk for this long, this server no longer needs a snapshot. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private final LmdbState state;
+    private final BufferedState state;
     private final Path incoming;
     private final long marginBytes;
     private volatile LongSupplier leaderSnapshotBytes = () -> 0;
@@ -30,13 +30,13 @@ public final class SnapshotSpace {
     private volatile long lastChunkNanos = System.nanoTime() - RECENT_NANOS;
 
     /** @param marginBytes the space that must remain free on the file system */
-    public SnapshotSpace(LmdbState state, Path incoming, long marginBytes) {
+    public SnapshotSpace(BufferedState state, Path incoming, long marginBytes) {
         this.state = state;
         this.incoming = incoming;
         this.marginBytes = marginBytes;
     }
 
-    /** Sets the source of the leader's {@link LmdbState#snapshotBytes}. It returns 0 for a leader of an older release. */
+    /** Sets the source of the leader's {@link BufferedState#snapshotBytes}. It returns 0 for a leader of an older release. */
     public void expect(LongSupplier bytes) {
         leaderSnapshotBytes = bytes;
     }

@@ -83,7 +83,7 @@ public final class SnapshotWriter implements AutoCloseable {
      * Writes a durable, verified copy of a state's last checkpoint to {@code directory}. The copy does not count as a newly
      * installed snapshot, because the next start would then discard the log after it.
      */
-    public static void copy(LmdbState state, Path directory, long mapBytes) throws IOException {
+    public static void copy(BufferedState state, Path directory, long mapBytes) throws IOException {
         SnapshotTransferId transfer = new SnapshotTransferId(0, 0);
         try (SnapshotReader reader = state.openSnapshot(transfer, 0);
                 SnapshotWriter writer = new SnapshotWriter(

@@ -1,5 +1,5 @@
 /**
- * Stores the state machine's key-value map on disk. Start reading at {@link io.balsa.storage.state.LmdbState}.
+ * Stores the state machine's key-value map on disk. Start reading at {@link io.balsa.storage.state.BufferedState}.
  *
  * <p>Updating values in a B+ tree rewrites a page for almost every change. This package therefore appends values in
  * write order, as a log-structured store does, and uses LMDB for atomic commits and for the order of the keys. It needs

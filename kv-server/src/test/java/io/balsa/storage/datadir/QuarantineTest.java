@@ -12,7 +12,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.StorageContract;
-import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.BufferedState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class QuarantineTest {
 
     private static void write(DataDirectory directory) {
         try (LmdbLog log = LmdbLog.open(directory, MAP_BYTES, CommitObserver.NONE);
-                LmdbState state = LmdbState.open(directory, MAP_BYTES, 1 << 20, nanos -> {})) {
+                BufferedState state = BufferedState.open(directory, MAP_BYTES, 1 << 20, nanos -> {})) {
             log.write(new HardState(3, N1), List.of(StorageContract.entry(1, 3, "one")));
             state.put("key".getBytes(StandardCharsets.UTF_8), "value".getBytes(StandardCharsets.UTF_8));
             state.applied(1);
@@ -96,7 +96,7 @@ final class QuarantineTest {
             assertThat(old.id()).isEqualTo(oldId);
             assertThat(old.initialMembership()).isEqualTo(membership(3));
             assertThat(lastOf(old)).isEqualTo(new EntryId(1, 3));
-            try (LmdbState state = LmdbState.open(old, MAP_BYTES, 1 << 20, nanos -> {})) {
+            try (BufferedState state = BufferedState.open(old, MAP_BYTES, 1 << 20, nanos -> {})) {
                 assertThat(state.get("key".getBytes(StandardCharsets.UTF_8))).isNotNull();
             }
         }

@@ -13,8 +13,8 @@ import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.StorageContract;
 import io.balsa.storage.log.WriteAheadLog;
+import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.CheckpointObserver;
-import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -150,8 +150,8 @@ final class MetaPagesTest {
         writeAState(60, (commit, content) -> {
             if (before[0] != null) {
                 Path crashed = crash(before[0], content);
-                try (LmdbState state =
-                        LmdbState.open(crashed, MAP_BYTES, 1 << 20, System::nanoTime, CheckpointObserver.NONE)) {
+                try (BufferedState state =
+                        BufferedState.open(crashed, MAP_BYTES, 1 << 20, System::nanoTime, CheckpointObserver.NONE)) {
                     assertThat(state.lastApplied()).isEqualTo(commit - 1);
                     state.scan(new byte[] {0}, null, false, (key, value) -> true);
                 }
@@ -209,7 +209,7 @@ final class MetaPagesTest {
         Path path = Files.createDirectory(directory.resolve("state"));
         Random random = new Random(7);
         AtomicLong nanos = new AtomicLong();
-        try (LmdbState state = LmdbState.open(path, MAP_BYTES, 1 << 20, nanos::get, CheckpointObserver.NONE)) {
+        try (BufferedState state = BufferedState.open(path, MAP_BYTES, 1 << 20, nanos::get, CheckpointObserver.NONE)) {
             commits.seen(0, Files.readAllBytes(path.resolve("data.mdb")));
             for (int index = 1; index <= checkpoints; index++) {
                 for (int i = 0; i < 40; i++) {

@@ -21,8 +21,8 @@ final class HistoryFootprintTest {
     @TempDir
     Path directory;
 
-    private LmdbState open() {
-        return LmdbState.open(directory, 1L << 30, 8 << 20, System::nanoTime, CheckpointObserver.NONE);
+    private BufferedState open() {
+        return BufferedState.open(directory, 1L << 30, 8 << 20, System::nanoTime, CheckpointObserver.NONE);
     }
 
     private static void apply(KvStateMachine machine, Command command) {
@@ -36,7 +36,7 @@ final class HistoryFootprintTest {
     @Test
     void storageQuotaExcludesMvccHistoryBeforeAndAfterARestart() {
         long quotaBytes;
-        try (LmdbState state = open()) {
+        try (BufferedState state = open()) {
             KvStateMachine machine = new KvStateMachine(state);
             apply(machine, new HistoryCommand.Enable(HISTORY_BYTES, 0));
             apply(machine, put(Key.of("kept"), KEPT_BYTES));
@@ -51,7 +51,7 @@ final class HistoryFootprintTest {
             assertThat(state.liveBytes()).isBetween(HISTORY_BYTES, HISTORY_BYTES + 2 * KEPT_BYTES);
             quotaBytes = state.quotaBytes();
         }
-        try (LmdbState state = open()) {
+        try (BufferedState state = open()) {
             assertThat(state.quotaBytes()).isEqualTo(quotaBytes);
             KvStateMachine machine = new KvStateMachine(state);
             apply(machine, new HistoryCommand.Disable());

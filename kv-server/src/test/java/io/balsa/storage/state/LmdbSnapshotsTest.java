@@ -52,7 +52,7 @@ final class LmdbSnapshotsTest {
     /** A state with its snapshots, and what they told. */
     private static final class Store implements Snapshots.Outcomes, AutoCloseable {
         final AtomicLong nanos = new AtomicLong();
-        final LmdbState state;
+        final BufferedState state;
         final LmdbSnapshots snapshots;
         final SnapshotSpace space;
         final BlockingQueue<SnapshotChunk> read = new LinkedBlockingQueue<>();
@@ -60,7 +60,7 @@ final class LmdbSnapshotsTest {
 
         Store(Path directory, long bytesPerSecond) throws IOException {
             Path own = Files.createDirectories(directory.resolve("state"));
-            state = LmdbState.open(
+            state = BufferedState.open(
                     own,
                     MAP_BYTES,
                     TABLE_BYTES,
@@ -161,7 +161,7 @@ final class LmdbSnapshotsTest {
         return value;
     }
 
-    private static List<String> contents(LmdbState state) {
+    private static List<String> contents(BufferedState state) {
         List<String> contents = new ArrayList<>();
         state.scan(new byte[0], null, false, (key, value) -> {
             contents.add(new String(key, StandardCharsets.UTF_8) + "=" + Arrays.hashCode(value));
@@ -190,7 +190,7 @@ final class LmdbSnapshotsTest {
         }
     }
 
-    private static void changeLongKeys(LmdbState state, Set<byte[]> model, Random random) {
+    private static void changeLongKeys(BufferedState state, Set<byte[]> model, Random random) {
         for (int i = 0; i < 500; i++) {
             byte[] key = LongKeys.next(random);
             if (model.remove(key)) {
@@ -204,7 +204,7 @@ final class LmdbSnapshotsTest {
         state.checkpoint();
     }
 
-    private static List<byte[]> keys(LmdbState state) {
+    private static List<byte[]> keys(BufferedState state) {
         List<byte[]> keys = new ArrayList<>();
         state.scan(new byte[0], null, false, (key, value) -> keys.add(key));
         return keys;

@@ -25,20 +25,20 @@ final class LowSpaceTest {
     @TempDir
     Path directory;
 
-    private LmdbState open() {
-        return LmdbState.open(directory, 1 << 30, 4 << 20, System::nanoTime, CheckpointObserver.NONE);
+    private BufferedState open() {
+        return BufferedState.open(directory, 1 << 30, 4 << 20, System::nanoTime, CheckpointObserver.NONE);
     }
 
     private static byte[] key(int number) {
         return ByteBuffer.allocate(400).putInt(number).array();
     }
 
-    private static void checkpoint(LmdbState state) {
+    private static void checkpoint(BufferedState state) {
         state.applied(state.lastApplied() + 1);
         state.checkpoint();
     }
 
-    private static void load(LmdbState state) {
+    private static void load(BufferedState state) {
         for (int i = 0; i < KEYS; i++) {
             state.put(key(i), new byte[1]);
         }
@@ -48,7 +48,7 @@ final class LowSpaceTest {
     @Test
     void largeValuesUseScatteredFreePages() throws IOException {
         try (SmallDisk disk = SmallDisk.mount(directory, 200)) {
-            try (LmdbState state = open()) {
+            try (BufferedState state = open()) {
                 load(state);
                 disk.leaveFree(40);
                 checkpoint(state);
@@ -67,7 +67,7 @@ final class LowSpaceTest {
                 }
             }
             Scrub.state(directory);
-            try (LmdbState state = open()) {
+            try (BufferedState state = open()) {
                 assertThat(state.get(key(0))).hasSize(1 << 20);
                 assertThat(state.get(key(KEYS - 1))).hasSize(1);
             }
@@ -77,7 +77,7 @@ final class LowSpaceTest {
     @Test
     void scatteredDeletesAreSplitIntoCheckpointsThatFit() throws IOException {
         try (SmallDisk disk = SmallDisk.mount(directory, 200);
-                LmdbState state = open()) {
+                BufferedState state = open()) {
             load(state);
             disk.leaveFree(20);
             checkpoint(state);
@@ -96,7 +96,7 @@ final class LowSpaceTest {
     @Test
     void aTransferIsAbortedOnlyWhenItsPagesAreNeeded() throws IOException {
         try (SmallDisk disk = SmallDisk.mount(directory, 80);
-                LmdbState state = open();
+                BufferedState state = open();
                 SnapshotReader reader = state.openSnapshot(new SnapshotTransferId(1, 1), 0)) {
             for (int i = 0; i < 200; i++) {
                 assertThat(i > 50 || !reader.isClosed())

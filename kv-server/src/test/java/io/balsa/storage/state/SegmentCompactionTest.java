@@ -25,15 +25,15 @@ final class SegmentCompactionTest {
     @TempDir
     Path directory;
 
-    private static LmdbState open(Path directory) {
-        return LmdbState.open(directory, MAP_BYTES, 64 << 10, System::nanoTime, CheckpointObserver.NONE);
+    private static BufferedState open(Path directory) {
+        return BufferedState.open(directory, MAP_BYTES, 64 << 10, System::nanoTime, CheckpointObserver.NONE);
     }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void awaitRoom(LmdbState state) {
+    private static void awaitRoom(BufferedState state) {
         if (!state.hasCapacity()) {
             await().pollDelay(0, TimeUnit.MILLISECONDS)
                     .pollInterval(1, TimeUnit.MILLISECONDS)
@@ -48,7 +48,7 @@ final class SegmentCompactionTest {
             Path own = Files.createDirectory(directory.resolve("hot" + hot));
             Random random = new Random(hot);
             Map<Integer, Integer> model = new HashMap<>();
-            try (LmdbState state = open(own)) {
+            try (BufferedState state = open(own)) {
                 for (int index = 1; index <= 60_000; index++) {
                     int key = index <= 2_000 ? index - 1 : random.nextInt(hot);
                     model.put(key, index);
@@ -60,7 +60,7 @@ final class SegmentCompactionTest {
                 assertThat(state.usedBytes()).isLessThan(3_000_000); // Of 18 MB that were written.
             }
             Scrub.state(own);
-            try (LmdbState state = open(own)) {
+            try (BufferedState state = open(own)) {
                 model.forEach((key, index) ->
                         assertThat(state.get(bytes("key " + key))).startsWith(bytes(index + " ")));
                 int[] keys = {0};
@@ -77,8 +77,8 @@ final class SegmentCompactionTest {
         long live = (long) keys * valueBytes;
         int tableBytes = 1 << 20;
         Random random = new Random(1);
-        try (LmdbState state =
-                LmdbState.open(directory, MAP_BYTES, tableBytes, System::nanoTime, CheckpointObserver.NONE)) {
+        try (BufferedState state =
+                BufferedState.open(directory, MAP_BYTES, tableBytes, System::nanoTime, CheckpointObserver.NONE)) {
             int index = 0;
             while (index < 8 * keys) {
                 state.put(bytes("key " + (index < keys ? index : random.nextInt(keys))), new byte[valueBytes]);
@@ -103,7 +103,7 @@ final class SegmentCompactionTest {
 
     @Test
     void spaceOfMassDeletesIsReclaimedWithoutFurtherWrites() {
-        try (LmdbState state = open(directory)) {
+        try (BufferedState state = open(directory)) {
             for (int index = 1; index <= 4_000; index++) {
                 state.put(bytes("key " + index), new byte[1_000]);
                 state.applied(index);
@@ -121,7 +121,7 @@ final class SegmentCompactionTest {
     }
 
     /** What a follower would be sent: all segments, garbage included. */
-    private static long snapshotBytes(LmdbState state) {
+    private static long snapshotBytes(BufferedState state) {
         try (SnapshotReader snapshot = state.openSnapshot(new SnapshotTransferId(1, 1), 0)) {
             while (!Objects.requireNonNull(snapshot.next(0)).done()) {
                 // Counts them.

@@ -22,8 +22,8 @@ final class StateMemoryTest {
     @TempDir
     Path directory;
 
-    private LmdbState open() {
-        return LmdbState.open(directory, 1L << 30, 8 << 20, () -> 0, CheckpointObserver.NONE);
+    private BufferedState open() {
+        return BufferedState.open(directory, 1L << 30, 8 << 20, () -> 0, CheckpointObserver.NONE);
     }
 
     private static void put(KvStateMachine machine, int key, int valueBytes) {
@@ -41,7 +41,7 @@ final class StateMemoryTest {
     @Test
     void directMemoryIsFreedWithoutTheGarbageCollector() {
         long before = directBytes();
-        try (LmdbState state = open()) {
+        try (BufferedState state = open()) {
             KvStateMachine machine = new KvStateMachine(state);
             for (int kibibytes = 300; kibibytes <= 1_000; kibibytes += 50) {
                 put(machine, 0, kibibytes << 10);
@@ -56,7 +56,7 @@ final class StateMemoryTest {
     void scanOfDeletedKeysCountsAsWorkUntilTheCheckpoint() {
         int keys = 5_000;
         KeyRange all = KeyRange.ofPrefix(new byte[0]);
-        try (LmdbState state = open()) {
+        try (BufferedState state = open()) {
             KvStateMachine machine = new KvStateMachine(state);
             for (int key = 0; key < keys; key++) {
                 put(machine, key, 1);

@@ -43,7 +43,7 @@ final class WriteBufferTest {
     /** The index of the checkpoint before each one that was committed. */
     private final List<Long> previousIndexes = new CopyOnWriteArrayList<>();
 
-    private LmdbState state;
+    private BufferedState state;
     private long start;
 
     @BeforeEach
@@ -53,7 +53,7 @@ final class WriteBufferTest {
             commits.release();
             previousIndexes.add(state.durableIndex());
         };
-        state = LmdbState.open(
+        state = BufferedState.open(
                 directory,
                 nanos::get,
                 new StoredState.Options(1 << 30, TABLE_BYTES, BUFFER_BYTES, KeyIndex.FULL_HASH_MASK, observer));

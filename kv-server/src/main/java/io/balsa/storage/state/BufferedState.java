@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one thread may use this class, except for methods marked as thread-safe. It is unusable after {@link #close}
  * or a failed checkpoint.
  */
-public final class LmdbState implements State, AutoCloseable {
+public final class BufferedState implements State, AutoCloseable {
     /** The default size of LMDB's memory map. It reserves only address space, and is halved until mapping succeeds. */
     public static final long MAP_BYTES_DEFAULT = 256L << 30;
 
@@ -105,7 +105,7 @@ public final class LmdbState implements State, AutoCloseable {
     private boolean closed;
     private volatile boolean abandoned;
 
-    private LmdbState(Path directory, LongSupplier nanoClock, StoredState.Options options) {
+    private BufferedState(Path directory, LongSupplier nanoClock, StoredState.Options options) {
         this.directory = directory;
         this.tableBytes = options.tableBytes();
         this.schedule = new CheckpointSchedule(tableBytes, new SplittableRandom());
@@ -123,7 +123,7 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     /** Opens or creates the state with the default sizes. */
-    public static LmdbState open(DataDirectory directory, CheckpointObserver observer) {
+    public static BufferedState open(DataDirectory directory, CheckpointObserver observer) {
         return open(directory, MAP_BYTES_DEFAULT, TABLE_BYTES_DEFAULT, observer);
     }
 
@@ -134,12 +134,13 @@ public final class LmdbState implements State, AutoCloseable {
      * @param tableBytes the capacity of each of the two memtables
      * @throws StorageException if the state is corrupt, or the disk is full or fails
      */
-    public static LmdbState open(DataDirectory directory, long mapBytes, long tableBytes, CheckpointObserver observer) {
+    public static BufferedState open(
+            DataDirectory directory, long mapBytes, long tableBytes, CheckpointObserver observer) {
         return open(directory.state(), mapBytes, tableBytes, System::nanoTime, observer);
     }
 
     /** Opens the state with a write buffer of {@code bufferBytes}, which is used only after {@link #setAmpleSpace}. */
-    public static LmdbState open(
+    public static BufferedState open(
             DataDirectory directory, long mapBytes, long tableBytes, long bufferBytes, CheckpointObserver observer) {
         return open(
                 directory.state(),
@@ -147,7 +148,7 @@ public final class LmdbState implements State, AutoCloseable {
                 new StoredState.Options(mapBytes, tableBytes, bufferBytes, KeyIndex.FULL_HASH_MASK, observer));
     }
 
-    public static LmdbState open(
+    public static BufferedState open(
             Path directory, long mapBytes, long tableBytes, LongSupplier nanoClock, CheckpointObserver observer) {
         return open(
                 directory,
@@ -155,8 +156,8 @@ public final class LmdbState implements State, AutoCloseable {
                 new StoredState.Options(mapBytes, tableBytes, 0, KeyIndex.FULL_HASH_MASK, observer));
     }
 
-    static LmdbState open(Path directory, LongSupplier nanoClock, StoredState.Options options) {
-        return new LmdbState(directory, nanoClock, options);
+    static BufferedState open(Path directory, LongSupplier nanoClock, StoredState.Options options) {
+        return new BufferedState(directory, nanoClock, options);
     }
 
     @Override

@@ -41,7 +41,7 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 
 @Randomized
-final class LmdbStateTest {
+final class BufferedStateTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final long LARGE = 8 << 20;
 
@@ -50,12 +50,12 @@ final class LmdbStateTest {
 
     private final AtomicLong nanos = new AtomicLong(1);
     private final List<Long> checkpointNanos = new CopyOnWriteArrayList<>();
-    private @Nullable LmdbState opened;
+    private @Nullable BufferedState opened;
     private boolean withLongKeys;
     private long bufferBytes;
 
-    private LmdbState open(long tableBytes) {
-        opened = LmdbState.open(directory, MAP_BYTES, tableBytes, nanos::get, taken -> checkpointNanos.add(taken));
+    private BufferedState open(long tableBytes) {
+        opened = BufferedState.open(directory, MAP_BYTES, tableBytes, nanos::get, taken -> checkpointNanos.add(taken));
         return opened;
     }
 
@@ -68,7 +68,7 @@ final class LmdbStateTest {
 
     @Test
     void newStateIsEmpty() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         assertThat(state.lastApplied()).isZero();
         assertThat(state.durableIndex()).isZero();
         assertThat(state.get(bytes("a"))).isNull();
@@ -77,7 +77,7 @@ final class LmdbStateTest {
 
     @Test
     void bitFlipInTheTablePrefixOfAStoredKeyFailsOpenAsCorrupt() throws IOException {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("the last"), bytes("2"));
         state.applied(7);
@@ -92,7 +92,7 @@ final class LmdbStateTest {
 
     @Test
     void cleanCloseWritesACheckpoint() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("b"), new byte[0]);
         state.applied(7);
@@ -106,7 +106,7 @@ final class LmdbStateTest {
 
     @Test
     void changesInTheMiddleOfACommandAreNeverCheckpointed() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(7);
         state.put(bytes("a"), bytes("2"));
@@ -119,7 +119,7 @@ final class LmdbStateTest {
     /** The table stays small, but the log must keep all of them until then. */
     @Test
     void repeatedOverwritesOfOneKeyEventuallyTriggerACheckpoint() {
-        LmdbState state = open(64 << 10);
+        BufferedState state = open(64 << 10);
         int enough = 8 * (64 << 10) / 1_001 + 1;
         for (int index = 1; index <= enough; index++) {
             state.put(bytes("a"), new byte[1_000]);
@@ -136,7 +136,8 @@ final class LmdbStateTest {
         for (int server = 0; server < 2; server++) {
             List<Long> indexes = new ArrayList<>();
             Path own = directory.resolve("n" + server);
-            try (LmdbState state = LmdbState.open(createDirectory(own), MAP_BYTES, 64 << 10, nanos::get, taken -> {})) {
+            try (BufferedState state =
+                    BufferedState.open(createDirectory(own), MAP_BYTES, 64 << 10, nanos::get, taken -> {})) {
                 for (int index = 1; indexes.size() < 8; index++) {
                     long before = state.durableIndex();
                     state.put(bytes("key " + index), new byte[1_000]);
@@ -162,7 +163,7 @@ final class LmdbStateTest {
 
     @Test
     void checkpointIsTriggeredBeforeUnflushedChangesAreMoreThanFiveSecondsOld() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(3_750) - 1);
@@ -178,7 +179,7 @@ final class LmdbStateTest {
 
     @Test
     void observerReceivesOneDurationPerCheckpoint() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
         assertThat(checkpointNanos).isEmpty();
@@ -197,7 +198,7 @@ final class LmdbStateTest {
 
     @Test
     void appliedIndexIsCheckpointedEvenWithoutChanges() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.applied(1);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
         state.applied(2);
@@ -206,7 +207,7 @@ final class LmdbStateTest {
 
     @Test
     void checkpointIsTriggeredByTheAmountOfChanges() {
-        LmdbState state = open(1000);
+        BufferedState state = open(1000);
         for (int i = 1; i <= 20; i++) {
             state.put(bytes("key" + i), new byte[200]);
             state.applied(i);
@@ -217,7 +218,7 @@ final class LmdbStateTest {
 
     @Test
     void overwrittenValueNoLongerCountsTowardsMemoryUsage() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         for (int index = 1; index <= 50; index++) {
             state.put(bytes("a"), new byte[10_000]);
             state.applied(index);
@@ -234,7 +235,7 @@ final class LmdbStateTest {
 
     @Test
     void backpressureAppliesWhileBothMemTablesAreFull() {
-        LmdbState state = open(1000);
+        BufferedState state = open(1000);
         boolean full = false;
         int index = 0;
         while (!full && index < 10_000) { // A commit takes far longer than filling a table of 1,000 bytes.
@@ -250,8 +251,8 @@ final class LmdbStateTest {
 
     @Test
     void failedCheckpointMakesLaterCallsThrow() {
-        opened = LmdbState.open(directory, 128 << 10, 1000, nanos::get, CheckpointObserver.NONE);
-        LmdbState state = opened;
+        opened = BufferedState.open(directory, 128 << 10, 1000, nanos::get, CheckpointObserver.NONE);
+        BufferedState state = opened;
         assertThatThrownBy(() -> {
                     for (int i = 1; i <= 10_000; i++) {
                         state.put(bytes("key" + i), new byte[2000]);
@@ -267,7 +268,7 @@ final class LmdbStateTest {
 
     @Test
     void aClosedStateRefusesEveryCall() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
         state.close();
@@ -283,12 +284,12 @@ final class LmdbStateTest {
 
     @Test
     void scanVisitorMayReadButNotWrite() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("b"), bytes("2"));
         state.applied(1);
         state.close();
-        LmdbState reopened = open(LARGE);
+        BufferedState reopened = open(LARGE);
         List<String> seen = new ArrayList<>();
         reopened.scan(new byte[0], null, false, (key, value) -> {
             seen.add(text(key) + text(reopened.get(bytes("b"))));
@@ -300,7 +301,7 @@ final class LmdbStateTest {
 
     @Test
     void keysOfTheGreatestLengthAreKeptAndLongerOnesRefused() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         byte[] longest = new byte[State.KEY_BYTES_MAX];
         Arrays.fill(longest, (byte) 0xff);
         state.put(longest, bytes("1"));
@@ -309,14 +310,14 @@ final class LmdbStateTest {
         assertThatThrownBy(() -> state.put(new byte[0], bytes("1"))).isInstanceOf(AssertionError.class);
         state.applied(1);
         state.close();
-        LmdbState reopened = open(LARGE);
+        BufferedState reopened = open(LARGE);
         assertThat(reopened.get(longest)).isEqualTo(bytes("1"));
         assertThat(contents(reopened)).hasSize(1);
     }
 
     @Test
     void valueLargerThanAStorageSegmentSurvivesReopening() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         byte[] value = new byte[(1 << 20) + 1];
         Arrays.fill(value, (byte) 7);
         state.put(bytes("a"), bytes("1"));
@@ -324,7 +325,7 @@ final class LmdbStateTest {
         state.put(bytes("z"), bytes("2"));
         state.applied(1);
         state.close();
-        LmdbState reopened = open(LARGE);
+        BufferedState reopened = open(LARGE);
         assertThat(reopened.get(bytes("a"))).isEqualTo(bytes("1"));
         assertThat(reopened.get(bytes("large"))).isEqualTo(value);
         assertThat(reopened.get(bytes("z"))).isEqualTo(bytes("2"));
@@ -333,7 +334,7 @@ final class LmdbStateTest {
     /** The index holds no keys: that one is in it must be known from elsewhere, and still be so. */
     @Test
     void deletedKeyIsNotConfusedWithAnotherKeyOfTheSameHash() {
-        LmdbState state = open(LARGE, 0);
+        BufferedState state = open(LARGE, 0);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("b"), bytes("2"));
         checkpoint(state, 1);
@@ -347,7 +348,7 @@ final class LmdbStateTest {
         assertThat(state.get(bytes("b"))).isEqualTo(bytes("2"));
     }
 
-    private void checkpoint(LmdbState state, long index) {
+    private void checkpoint(BufferedState state, long index) {
         state.applied(index);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
         await().until(() -> state.hasCapacity() && state.durableIndex() == index && state.memoryBytes() == 0);
@@ -355,7 +356,7 @@ final class LmdbStateTest {
 
     @Test
     void corruptKeyOnDiskFailsInsteadOfReadingAsAbsent() throws IOException {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a key of its own"), bytes("its value".repeat(300))); // Enough for pages of its own.
         checkpoint(state, 1);
         Path file = directory.resolve(StoredState.FILE);
@@ -369,7 +370,7 @@ final class LmdbStateTest {
 
     @Test
     void indexedKeyWithoutARecordIsRejectedAsCorrupt() {
-        LmdbState state = open(LARGE);
+        BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
         state.close();
@@ -410,21 +411,21 @@ final class LmdbStateTest {
         readsAsAMapWould(KeyIndex.FULL_HASH_MASK);
     }
 
-    private LmdbState open(long tableBytes, long hashMask) {
+    private BufferedState open(long tableBytes, long hashMask) {
         StoredState.Options options = new StoredState.Options(
                 MAP_BYTES, tableBytes, bufferBytes, hashMask, taken -> checkpointNanos.add(taken));
-        opened = LmdbState.open(directory, nanos::get, options);
+        opened = BufferedState.open(directory, nanos::get, options);
         opened.setAmpleSpace(true);
         return opened;
     }
 
     private void readsAsAMapWould(long hashMask) {
         long seed = RandomInputs.seed();
-        System.out.println("LmdbStateTest: -Dbalsa.seed=" + seed);
+        System.out.println("BufferedStateTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         int tableBytes = bufferBytes > 0 ? 200_000 : withLongKeys ? 20_000 : 2000;
-        LmdbState state = open(tableBytes, hashMask);
+        BufferedState state = open(tableBytes, hashMask);
         long index = 0;
         for (int step = 0; step < 3000; step++) {
             int changes = random.nextInt(4);
@@ -469,7 +470,7 @@ final class LmdbStateTest {
         return random.nextInt(random.nextInt(60) == 0 ? 400_000 : 8_000);
     }
 
-    private static void awaitRoom(LmdbState state) {
+    private static void awaitRoom(BufferedState state) {
         if (!state.hasCapacity()) {
             await().pollDelay(0, TimeUnit.MILLISECONDS)
                     .pollInterval(1, TimeUnit.MILLISECONDS)
@@ -477,7 +478,7 @@ final class LmdbStateTest {
         }
     }
 
-    private void assertSameRange(LmdbState state, NavigableMap<byte[], byte[]> model, Random random) {
+    private void assertSameRange(BufferedState state, NavigableMap<byte[], byte[]> model, Random random) {
         byte[] start = random.nextInt(4) == 0 ? new byte[0] : randomKey(random);
         byte[] end = random.nextInt(4) == 0 ? null : randomKey(random);
         boolean reverse = random.nextBoolean();
@@ -508,7 +509,7 @@ final class LmdbStateTest {
         return key;
     }
 
-    private static List<String> contents(LmdbState state) {
+    private static List<String> contents(BufferedState state) {
         List<String> seen = new ArrayList<>();
         state.scan(new byte[0], null, false, (key, value) -> seen.add(printed(key, value)));
         return seen;
