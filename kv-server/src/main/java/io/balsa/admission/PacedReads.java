@@ -6,18 +6,18 @@ import io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the expensive reads of a connection wait for a time slice of the {@link UploadPacer}: the first, which sets up
+ * Makes the expensive reads of a connection wait for a time slice of the {@link LoopPacer}: the first, which sets up
  * the protocol, and each one after a large read. The waiting bytes stay in the socket, not in the heap. It works below
  * the HTTP codec, so it also covers the bodies of rejected requests. Owned by the connection's event loop.
  */
 public final class PacedReads extends ChannelDuplexHandler {
-    private final UploadPacer pacer;
+    private final LoopPacer pacer;
     private int readBytes;
 
     /** The task that waits in the pacer's queue. */
     private @Nullable Runnable resume;
 
-    public PacedReads(UploadPacer pacer) {
+    public PacedReads(LoopPacer pacer) {
         this.pacer = pacer;
     }
 
@@ -41,7 +41,7 @@ public final class PacedReads extends ChannelDuplexHandler {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (readBytes >= UploadPacer.SMALL_BODY_BYTES && resume == null) {
+        if (readBytes >= LoopPacer.SMALL_BODY_BYTES && resume == null) {
             pauseIfBusy(context);
         }
         readBytes = 0;

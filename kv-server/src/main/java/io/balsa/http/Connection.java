@@ -1,9 +1,9 @@
 package io.balsa.http;
 
 import io.balsa.admission.ClientBudget;
+import io.balsa.admission.LoopPacer;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.admission.StallTimeouts;
-import io.balsa.admission.UploadPacer;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -125,12 +125,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns whether the request's body has to wait for the {@link UploadPacer}. */
+    /** Returns whether the request's body has to wait for the {@link LoopPacer}. */
     private boolean pauses(HttpRequest request) {
         return slot == null
                 && !isRead(request)
                 && request.decoderResult().isSuccess()
-                && HttpUtil.getContentLength(request, 0L) > UploadPacer.SMALL_BODY_BYTES
+                && HttpUtil.getContentLength(request, 0L) > LoopPacer.SMALL_BODY_BYTES
                 && dispatcher.uploads.pauses(this::resumeUpload);
     }
 

@@ -1,8 +1,8 @@
 package io.balsa.http;
 
 import io.balsa.admission.ClientBudget;
+import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
-import io.balsa.admission.UploadPacer;
 import io.balsa.metrics.HttpTimer;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
@@ -39,7 +39,7 @@ final class Dispatcher {
     final Routes routes;
     final ReplyQueue replies;
     final SharedBodies bodies;
-    final UploadPacer uploads;
+    final LoopPacer uploads;
     /** The buffer that all JSON responses of this event loop reuse. */
     final JsonBuffer json = new JsonBuffer();
 
@@ -65,7 +65,7 @@ final class Dispatcher {
         this.raftDispatcher = raftDispatcher;
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
-        this.uploads = new UploadPacer(vertx);
+        this.uploads = new LoopPacer(vertx);
         this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }

@@ -15,7 +15,7 @@ final class PacedReadsTest {
     private final Queue<Runnable> passes = new ArrayDeque<>();
     private long nanos;
     private int socketReads;
-    private final UploadPacer pacer = new UploadPacer(passes::add, () -> nanos);
+    private final LoopPacer pacer = new LoopPacer(passes::add, () -> nanos);
     private final EmbeddedChannel channel = new EmbeddedChannel(
             new ChannelOutboundHandlerAdapter() {
                 @Override
@@ -32,11 +32,11 @@ final class PacedReadsTest {
 
     @Test
     void largeReadPausesTheConnectionOnlyAfterTheTimeSliceIsSpent() {
-        receive(UploadPacer.SMALL_BODY_BYTES);
+        receive(LoopPacer.SMALL_BODY_BYTES);
         assertThat(channel.config().isAutoRead()).isTrue();
 
-        nanos += UploadPacer.ROUND_NANOS;
-        receive(UploadPacer.SMALL_BODY_BYTES);
+        nanos += LoopPacer.ROUND_NANOS;
+        receive(LoopPacer.SMALL_BODY_BYTES);
         int readsBefore = socketReads;
         channel.read();
         assertThat(channel.config().isAutoRead()).isFalse();
@@ -49,7 +49,7 @@ final class PacedReadsTest {
 
     @Test
     void newConnectionWaitsForItsTurnBeforeTheFirstRead() {
-        nanos += UploadPacer.ROUND_NANOS;
+        nanos += LoopPacer.ROUND_NANOS;
         EmbeddedChannel late = new EmbeddedChannel(new PacedReads(pacer));
         assertThat(late.config().isAutoRead()).isFalse();
 
@@ -60,18 +60,18 @@ final class PacedReadsTest {
 
     @Test
     void smallReadsNeverPauseTheConnection() {
-        receive(UploadPacer.SMALL_BODY_BYTES);
-        nanos += UploadPacer.ROUND_NANOS;
-        receive(UploadPacer.SMALL_BODY_BYTES - 1);
-        receive(UploadPacer.SMALL_BODY_BYTES - 1);
+        receive(LoopPacer.SMALL_BODY_BYTES);
+        nanos += LoopPacer.ROUND_NANOS;
+        receive(LoopPacer.SMALL_BODY_BYTES - 1);
+        receive(LoopPacer.SMALL_BODY_BYTES - 1);
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     @Test
     void closedConnectionLeavesTheQueue() {
-        receive(UploadPacer.SMALL_BODY_BYTES);
-        nanos += UploadPacer.ROUND_NANOS;
-        receive(UploadPacer.SMALL_BODY_BYTES);
+        receive(LoopPacer.SMALL_BODY_BYTES);
+        nanos += LoopPacer.ROUND_NANOS;
+        receive(LoopPacer.SMALL_BODY_BYTES);
         channel.finishAndReleaseAll();
 
         passes.remove().run();

@@ -2,8 +2,8 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.CrossSiteGuard;
+import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
-import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.RpcError;
@@ -46,13 +46,13 @@ final class CallDispatcher {
     final Context context;
     final ScheduledExecutorService loop;
     final SharedBodies bodies;
-    final UploadPacer reading;
-    final UploadPacer parsing;
+    final LoopPacer reading;
+    final LoopPacer parsing;
     /**
      * Paces the encoding of large responses. It is separate from the pacer for parsing requests, so that encoding never
      * waits behind uploads: the node stops applying entries while too many results are waiting to be encoded.
      */
-    final UploadPacer encoding;
+    final LoopPacer encoding;
 
     private final VertxHttp http;
     private final Router router;
@@ -69,9 +69,9 @@ final class CallDispatcher {
         http = new VertxHttp(context);
         loop = http.eventLoop();
         bodies = new SharedBodies(environment.budgets().memory());
-        reading = new UploadPacer(context.owner());
-        parsing = new UploadPacer(context.owner());
-        encoding = new UploadPacer(context.owner());
+        reading = new LoopPacer(context.owner());
+        parsing = new LoopPacer(context.owner());
+        encoding = new LoopPacer(context.owner());
         Handlers handlers = new Handlers(loop);
         service.register(handlers);
         router = new Router(handlers, environment.metrics(), environment.counts());

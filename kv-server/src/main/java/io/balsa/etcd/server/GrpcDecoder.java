@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.balsa.admission.UploadPacer;
+import io.balsa.admission.LoopPacer;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
@@ -202,6 +202,6 @@ final class GrpcDecoder implements RequestDecoder {
 
     @Override
     public int cheapBytesMax() {
-        return UploadPacer.SMALL_BODY_BYTES;
+        return LoopPacer.SMALL_BODY_BYTES;
     }
 }

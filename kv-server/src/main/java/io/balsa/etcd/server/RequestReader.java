@@ -2,7 +2,7 @@ package io.balsa.etcd.server;
 
 import com.google.protobuf.Message;
 import io.balsa.admission.AdmittedRequest;
-import io.balsa.admission.UploadPacer;
+import io.balsa.admission.LoopPacer;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RequestStream;
@@ -198,7 +198,7 @@ final class RequestReader<Q extends Message> {
         int size = input.size() + inflatedLength();
         if (size <= decoder.cheapBytesMax()) {
             deliverSingle();
-        } else if (size <= UploadPacer.SMALL_BODY_BYTES || server.accepts(call)) {
+        } else if (size <= LoopPacer.SMALL_BODY_BYTES || server.accepts(call)) {
             deliverPaced();
         } else {
             server.authenticate(call, this::deliverPaced);

@@ -3,10 +3,10 @@ package io.balsa.etcd.server;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.admission.Budgets;
+import io.balsa.admission.LoopPacer;
 import io.balsa.admission.OverloadException;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.admission.StallTimeouts;
-import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.CallCounts;
 import io.balsa.etcd.rpc.EncodedList;
@@ -176,7 +176,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
      */
     private void paced(long bytes, Runnable task) {
         // The tasks of a stream must keep their order.
-        if (bytes <= UploadPacer.SMALL_BODY_BYTES
+        if (bytes <= LoopPacer.SMALL_BODY_BYTES
                 || method.kind().streamsResponses()
                 || !connection.dispatcher.encoding.pauses(task)) {
             task.run();

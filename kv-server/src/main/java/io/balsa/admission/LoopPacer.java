@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * Limits the time that one pass of an event loop spends on large request bodies, including rejected ones. A small
  * request, such as a lease renewal, then waits for one time slice instead of a thousand uploads. Owned by that loop.
  */
-public final class UploadPacer {
+public final class LoopPacer {
 
     /** Requests with a body up to this size are never paused. */
     public static final int SMALL_BODY_BYTES = 16 << 10;
@@ -31,12 +31,12 @@ public final class UploadPacer {
     private long roundStartNanos;
 
     /** Creates a pacer for the current event loop of {@code vertx}. */
-    public UploadPacer(Vertx vertx) {
+    public LoopPacer(Vertx vertx) {
         this(task -> vertx.setTimer(1, timer -> task.run()), System::nanoTime);
     }
 
     /** Creates a pacer. {@code nextPass} runs a task after the event loop has next polled its sockets. */
-    UploadPacer(Executor nextPass, LongSupplier nanoClock) {
+    LoopPacer(Executor nextPass, LongSupplier nanoClock) {
         this.nextPass = nextPass;
         this.nanoClock = nanoClock;
     }

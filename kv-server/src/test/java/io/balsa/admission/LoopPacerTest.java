@@ -9,38 +9,38 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class UploadPacerTest {
+final class LoopPacerTest {
     private final Queue<Runnable> passes = new ArrayDeque<>();
     private final List<Integer> resumed = new ArrayList<>();
     private long nanos;
-    private final UploadPacer pacer = new UploadPacer(passes::add, () -> nanos);
+    private final LoopPacer pacer = new LoopPacer(passes::add, () -> nanos);
 
     @Test
     void uploadsPauseWhenTheEventLoopTimeBudgetIsSpentAndResumeInOrder() {
         assertThat(pacer.pauses(() -> resumed.add(-1))).isFalse();
-        nanos += UploadPacer.ROUND_NANOS;
-        assertThat(pacer.pauses(() -> nanos += UploadPacer.ROUND_NANOS)).isTrue();
+        nanos += LoopPacer.ROUND_NANOS;
+        assertThat(pacer.pauses(() -> nanos += LoopPacer.ROUND_NANOS)).isTrue();
         IntStream.range(0, 100)
                 .forEach(i -> assertThat(pacer.pauses(() -> resumed.add(i))).isTrue());
 
         passes.remove().run();
         assertThat(resumed).as("after an upload that took a whole round").isEmpty();
         passes.remove().run();
-        assertThat(resumed).hasSize(UploadPacer.RESUMES_PER_ROUND);
+        assertThat(resumed).hasSize(LoopPacer.RESUMES_PER_ROUND);
         assertThat(pacer.pauses(() -> resumed.add(100))).as("a newcomer").isTrue();
         while (!passes.isEmpty()) {
             passes.remove().run();
         }
 
         assertThat(resumed).hasSize(101).isSorted();
-        nanos += UploadPacer.ROUND_NANOS;
+        nanos += LoopPacer.ROUND_NANOS;
         assertThat(pacer.pauses(() -> {})).isFalse();
     }
 
     @Test
     void pausedUploadIsNotResumedAfterBeingCancelled() {
         assertThat(pacer.pauses(() -> {})).isFalse();
-        nanos += UploadPacer.ROUND_NANOS;
+        nanos += LoopPacer.ROUND_NANOS;
         Runnable cancelled = () -> resumed.add(1);
         assertThat(pacer.pauses(cancelled)).isTrue();
         assertThat(pacer.pauses(() -> resumed.add(2))).isTrue();
