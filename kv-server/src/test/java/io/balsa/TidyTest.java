@@ -97,13 +97,13 @@ class TidyTest {
     }
 
     @Test
-    void leadershipPackageDependsOnlyOnTheRaftPackageAndTheTimeoutsClass() {
+    void journalPackageDependsOnlyOnTheRaftPackageAndTheTimeoutsClass() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.leadership..")
+                .resideInAPackage("io.balsa.journal..")
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.balsa.leadership..", "io.balsa.raft..", "java..", "org.jspecify..")
+                        resideInAnyPackage("io.balsa.journal..", "io.balsa.raft..", "java..", "org.jspecify..")
                                 .or(type(Timeouts.class)))
                 .check(CLASSES);
     }
@@ -340,7 +340,7 @@ class TidyTest {
     void serverCodeNeverPrintsOrSleeps() throws IOException {
         Pattern banned = Pattern.compile("printStackTrace|Thread\\.sleep|System\\.out\\.print");
         assertThat(linesThatMatch(
-                        banned, "raft", "kv", "node", "leadership", "storage", "transport", "http", "metrics", "tls"))
+                        banned, "raft", "kv", "node", "journal", "storage", "transport", "http", "metrics", "tls"))
                 .isEmpty();
     }
 

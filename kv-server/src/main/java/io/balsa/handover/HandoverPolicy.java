@@ -2,7 +2,7 @@ package io.balsa.handover;
 
 import io.balsa.health.Speed;
 import io.balsa.health.SpeedMeter;
-import io.balsa.leadership.Handover;
+import io.balsa.journal.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import java.time.Duration;

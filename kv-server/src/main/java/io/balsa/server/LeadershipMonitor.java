@@ -3,11 +3,11 @@ package io.balsa.server;
 import static io.balsa.logging.ServerLog.LOG;
 
 import io.balsa.health.SpeedMeter;
-import io.balsa.leadership.Election;
-import io.balsa.leadership.ElectionJournal;
-import io.balsa.leadership.ElectionSummary;
-import io.balsa.leadership.PauseDetector;
-import io.balsa.leadership.PauseHistory;
+import io.balsa.journal.Election;
+import io.balsa.journal.ElectionJournal;
+import io.balsa.journal.ElectionSummary;
+import io.balsa.journal.PauseDetector;
+import io.balsa.journal.PauseHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;

@@ -1,8 +1,8 @@
 package io.balsa.server;
 
 import io.balsa.health.SpeedMeter;
-import io.balsa.leadership.ElectionJournal;
-import io.balsa.leadership.PauseHistory;
+import io.balsa.journal.ElectionJournal;
+import io.balsa.journal.PauseHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.node.Consistency;
 import io.balsa.node.Observer;

@@ -1,8 +1,8 @@
 package io.balsa.storage;
 
-import io.balsa.leadership.Election;
-import io.balsa.leadership.ElectionCodec;
-import io.balsa.leadership.ElectionJournal;
+import io.balsa.journal.Election;
+import io.balsa.journal.ElectionCodec;
+import io.balsa.journal.ElectionJournal;
 import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Corruption;

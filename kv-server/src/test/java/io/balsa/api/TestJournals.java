@@ -1,8 +1,8 @@
 package io.balsa.api;
 
 import io.balsa.api.cluster.ElectionJournals;
-import io.balsa.leadership.Election;
-import io.balsa.leadership.JournalQuery;
+import io.balsa.journal.Election;
+import io.balsa.journal.JournalQuery;
 import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.Map;

@@ -36,7 +36,7 @@ final class Mutant {
             "io.balsa.raft.",
             "io.balsa.node.",
             "io.balsa.snapshot.",
-            "io.balsa.leadership.",
+            "io.balsa.journal.",
             "io.balsa.handover.",
             "io.balsa.kv.",
             "io.balsa.watch.",

@@ -3,7 +3,7 @@ package io.balsa.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.health.Speed;
-import io.balsa.leadership.Handover;
+import io.balsa.journal.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;

@@ -4,10 +4,10 @@ import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.handover.HandoverPolicy;
 import io.balsa.health.Speed;
+import io.balsa.journal.Handover;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
-import io.balsa.leadership.Handover;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;

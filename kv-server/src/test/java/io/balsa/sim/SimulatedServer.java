@@ -1,13 +1,13 @@
 package io.balsa.sim;
 
 import io.balsa.health.SpeedMeter;
+import io.balsa.journal.Election;
+import io.balsa.journal.ElectionJournal;
+import io.balsa.journal.PauseHistory;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
 import io.balsa.kv.machine.StateHash;
-import io.balsa.leadership.Election;
-import io.balsa.leadership.ElectionJournal;
-import io.balsa.leadership.PauseHistory;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.loop.Compaction;

@@ -1,7 +1,7 @@
 package io.balsa.api.cluster;
 
-import io.balsa.leadership.Election;
-import io.balsa.leadership.JournalQuery;
+import io.balsa.journal.Election;
+import io.balsa.journal.JournalQuery;
 import io.balsa.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;

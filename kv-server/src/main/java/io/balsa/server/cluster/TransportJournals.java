@@ -1,10 +1,10 @@
 package io.balsa.server.cluster;
 
 import io.balsa.api.cluster.ElectionJournals;
-import io.balsa.leadership.Election;
-import io.balsa.leadership.ElectionCodec;
-import io.balsa.leadership.ElectionJournal;
-import io.balsa.leadership.JournalQuery;
+import io.balsa.journal.Election;
+import io.balsa.journal.ElectionCodec;
+import io.balsa.journal.ElectionJournal;
+import io.balsa.journal.JournalQuery;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.TcpTransport;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.SingleWrites;
 import io.balsa.health.JsonObject;
 import io.balsa.health.Observations;
-import io.balsa.leadership.ElectionJournal;
+import io.balsa.journal.ElectionJournal;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.TcpTransport;

@@ -1,4 +1,4 @@
-package io.balsa.leadership;
+package io.balsa.journal;
 
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;

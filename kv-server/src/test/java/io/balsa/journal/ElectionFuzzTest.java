@@ -1,4 +1,4 @@
-package io.balsa.leadership;
+package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

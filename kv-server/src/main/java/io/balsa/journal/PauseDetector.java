@@ -1,4 +1,4 @@
-package io.balsa.leadership;
+package io.balsa.journal;
 
 import io.balsa.node.Timeouts;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
-package io.balsa.leadership;
+package io.balsa.journal;
 
-import io.balsa.leadership.Election.Trigger;
+import io.balsa.journal.Election.Trigger;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
 import java.util.ArrayList;

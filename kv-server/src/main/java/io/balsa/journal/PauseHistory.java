@@ -1,4 +1,4 @@
-package io.balsa.leadership;
+package io.balsa.journal;
 
 /** The end times and durations of recent pauses. Thread-safe. */
 public final class PauseHistory {
