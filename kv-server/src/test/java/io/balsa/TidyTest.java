@@ -126,7 +126,8 @@ class TidyTest {
                 .resideInAPackage("io.balsa.health..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.health..", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
+                .resideInAnyPackage(
+                        "io.balsa.health..", "io.balsa.json", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
                 .check(CLASSES);
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.health;
 
 import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,5 +1,7 @@
 package io.balsa.health;
 
+import io.balsa.json.JsonObject;
+
 /**
  * Something that needs an operator's attention. The components are named like the JSON fields.
  *

@@ -4,6 +4,7 @@ import io.balsa.health.ClusterHealth.MemberState;
 import io.balsa.health.ClusterHealth.Verdict;
 import io.balsa.health.Observations.Member;
 import io.balsa.health.Observations.Report;
+import io.balsa.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

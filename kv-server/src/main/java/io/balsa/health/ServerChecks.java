@@ -1,5 +1,6 @@
 package io.balsa.health;
 
+import io.balsa.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

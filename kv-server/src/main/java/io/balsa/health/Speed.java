@@ -1,5 +1,6 @@
 package io.balsa.health;
 
+import io.balsa.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-/** Strict reading of JSON objects, and JSON error messages, shared by the HTTP API and the command line. */
+/** Reading of JSON objects, and JSON error messages, shared by the HTTP API and the command line. */
 @NullMarked
 package io.balsa.json;
 

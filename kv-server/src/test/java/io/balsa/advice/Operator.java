@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
 import io.balsa.health.Finding;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RecoverCommand;
 import io.balsa.launch.RestoreCommand;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.ShrinkCommand;
 import io.balsa.testkit.KvHttp;

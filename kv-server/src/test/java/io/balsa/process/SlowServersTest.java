@@ -7,7 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
 import io.balsa.health.ClusterHealth;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;

@@ -1,8 +1,8 @@
 package io.balsa.api.cluster;
 
-import io.balsa.health.JsonObject;
 import io.balsa.health.Observations.Duplicate;
 import io.balsa.http.JsonBuffer;
+import io.balsa.json.JsonObject;
 import java.util.List;
 
 /** The JSON format in which servers tell each other about processes that use the same server ID. */

@@ -11,7 +11,7 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.health.ClusterHealth;
 import io.balsa.health.ClusterHealth.MemberState;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.balsa.cli.cluster;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.health.ClusterHealth;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;

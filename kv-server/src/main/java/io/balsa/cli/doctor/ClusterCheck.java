@@ -4,7 +4,7 @@ import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.health.Finding;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

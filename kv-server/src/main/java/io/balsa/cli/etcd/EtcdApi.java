@@ -1,7 +1,7 @@
 package io.balsa.cli.etcd;
 
 import io.balsa.cli.support.Json;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

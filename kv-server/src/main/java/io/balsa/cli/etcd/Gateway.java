@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.cli.etcd.GatewayException.Reason;
 import io.balsa.cli.support.Json;
 import io.balsa.client.internal.net.TlsFiles;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.balsa.server.vitals;
 
 import io.balsa.handover.HandoverPolicy;
-import io.balsa.health.JsonObject;
 import io.balsa.health.Speed;
+import io.balsa.json.JsonObject;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.server.cluster.TransportRemoteServers;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

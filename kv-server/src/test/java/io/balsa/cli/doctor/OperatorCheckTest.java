@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.cluster.Response;
 import io.balsa.health.Finding;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -20,7 +20,7 @@ import io.balsa.etcd.proto.LeaseTimeToLiveRequest;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
-import io.balsa.health.JsonObject;
+import io.balsa.json.JsonObject;
 import io.balsa.process.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.balsa.health;
+package io.balsa.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
