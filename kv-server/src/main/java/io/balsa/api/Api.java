@@ -1,7 +1,5 @@
 package io.balsa.api;
 
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.admin.BackupService;
 import io.balsa.api.admin.LimitService;
 import io.balsa.api.admin.MetricsService;
@@ -42,6 +40,8 @@ import io.balsa.http.Headers;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.metrics.Metrics;
+import io.balsa.metrics.StoreView;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.watch.Watches;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.balsa.etcd;
 
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.backup.Backups;
 import io.balsa.etcd.cluster.MemberUrls;
+import io.balsa.metrics.StoreView;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.watch.Watches;
 import java.util.function.BooleanSupplier;

@@ -1,11 +1,11 @@
 package io.balsa.server;
 
 import io.balsa.admission.Budgets;
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.support.ClusterView;
 import io.balsa.backup.Backups;
 import io.balsa.metrics.Metrics;
+import io.balsa.metrics.StoreView;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.watch.Watches;
 import java.util.function.LongSupplier;

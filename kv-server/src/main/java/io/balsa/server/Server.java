@@ -1,7 +1,6 @@
 package io.balsa.server;
 
 import io.balsa.admission.Budgets;
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ProbeService;
 import io.balsa.api.cluster.StartupReplay;
@@ -16,6 +15,7 @@ import io.balsa.http.HttpServer;
 import io.balsa.logging.ServerLog;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Node;
 import io.balsa.node.Snapshots;

@@ -4,11 +4,11 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.cluster.ElectionContractTest;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.kv.AccessCommand;
 import io.balsa.node.ChangeResult;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Uncertainty;

@@ -2,10 +2,10 @@ package io.balsa.api;
 
 import static io.balsa.api.TestServer.utf8;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.forward.TestLink;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.node.PeerLink;
 import io.balsa.node.StallGuard;

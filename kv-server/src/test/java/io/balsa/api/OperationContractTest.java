@@ -4,10 +4,10 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.TestServer.Response;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.node.ChangeResult;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Refusal;
 import io.balsa.raft.Member;
 import io.balsa.raft.MembershipChange;

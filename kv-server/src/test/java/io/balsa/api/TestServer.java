@@ -2,8 +2,6 @@ package io.balsa.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
@@ -15,7 +13,9 @@ import io.balsa.http.HttpServer;
 import io.balsa.http.Route;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.DiskUsage;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Observer;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceGuard;

@@ -2,7 +2,7 @@ package io.balsa.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
 import io.balsa.kv.AccessCommand;

@@ -1,7 +1,5 @@
 package io.balsa.benchmarks.jmh;
 
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ElectionJournals;
 import io.balsa.api.cluster.MemberProbe;
@@ -17,7 +15,9 @@ import io.balsa.journal.Election;
 import io.balsa.journal.JournalQuery;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.DiskUsage;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;

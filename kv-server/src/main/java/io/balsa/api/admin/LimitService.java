@@ -1,6 +1,5 @@
 package io.balsa.api.admin;
 
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.batch.BatchService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
@@ -19,6 +18,7 @@ import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.Node;
 import io.balsa.node.SpaceGuard;
 import io.balsa.watch.WatchLoop;

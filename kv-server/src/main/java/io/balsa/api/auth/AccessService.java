@@ -3,7 +3,7 @@ package io.balsa.api.auth;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.Conditions;

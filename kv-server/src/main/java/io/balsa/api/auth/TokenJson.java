@@ -1,6 +1,6 @@
 package io.balsa.api.auth;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.api.support.LeaseParameters;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;

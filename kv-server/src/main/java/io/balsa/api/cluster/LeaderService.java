@@ -2,7 +2,6 @@ package io.balsa.api.cluster;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;
@@ -16,6 +15,7 @@ import io.balsa.http.Limits;
 import io.balsa.http.Problem;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.balsa.api.cluster;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.health.Observations;
 import io.balsa.json.JsonObject;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import java.util.List;

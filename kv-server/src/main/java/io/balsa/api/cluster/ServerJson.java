@@ -1,6 +1,5 @@
 package io.balsa.api.cluster;
 
-import io.balsa.admission.node.StoreView;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.health.Vitals;
@@ -9,6 +8,7 @@ import io.balsa.kv.Access;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.RequestMeters;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.NodeStatus;
 import java.lang.management.ManagementFactory;
 import java.util.List;

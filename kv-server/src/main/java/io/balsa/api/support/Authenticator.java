@@ -1,6 +1,6 @@
 package io.balsa.api.support;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.http.Exchange;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;

@@ -1,6 +1,6 @@
 package io.balsa.api.support;
 
-import io.balsa.admission.node.AuthenticatedNode;
+import io.balsa.admission.auth.AuthenticatedNode;
 import io.balsa.http.Exchange;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;

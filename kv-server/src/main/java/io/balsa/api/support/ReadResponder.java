@@ -1,11 +1,11 @@
 package io.balsa.api.support;
 
-import io.balsa.admission.node.ResultSizes;
 import io.balsa.http.Exchange;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
+import io.balsa.node.ResultSizes;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.balsa.api.support;
 
-import io.balsa.admission.node.ResultSizes;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.Problem;
 import io.balsa.kv.Outcome;
 import io.balsa.node.NodeStatus;
+import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteResult;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.balsa.etcd.auth;
 
 import io.balsa.admission.Budgets;
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.etcd.proto.AuthChangeResponse;
 import io.balsa.etcd.proto.AuthStatusResponse;
 import io.balsa.etcd.proto.AuthenticateRequest;

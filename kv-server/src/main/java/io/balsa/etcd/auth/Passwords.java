@@ -1,6 +1,6 @@
 package io.balsa.etcd.auth;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.kv.Credential;

@@ -1,7 +1,5 @@
 package io.balsa.etcd.cluster;
 
-import io.balsa.admission.node.LeaderTransfer;
-import io.balsa.admission.node.StoreView;
 import io.balsa.etcd.proto.AlarmRequest;
 import io.balsa.etcd.proto.AlarmResponse;
 import io.balsa.etcd.proto.AlarmType;
@@ -19,6 +17,8 @@ import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.kv.Role;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.metrics.StoreView;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import java.util.Objects;

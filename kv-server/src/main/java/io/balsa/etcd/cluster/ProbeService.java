@@ -1,6 +1,5 @@
 package io.balsa.etcd.cluster;
 
-import io.balsa.admission.node.StoreView;
 import io.balsa.etcd.proto.HealthCheckResponse;
 import io.balsa.etcd.proto.HealthCheckResponse.ServingStatus;
 import io.balsa.etcd.proto.HealthResponse;
@@ -14,6 +13,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
+import io.balsa.metrics.StoreView;
 import io.balsa.node.NodeStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.EnumSet;

@@ -4,7 +4,7 @@ import io.balsa.admission.ClientBudget;
 import io.balsa.admission.PacedReads;
 import io.balsa.admission.PortLimits;
 import io.balsa.admission.RefusalLog;
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.Credential;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;

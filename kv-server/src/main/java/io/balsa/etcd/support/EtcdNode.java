@@ -1,7 +1,6 @@
 package io.balsa.etcd.support;
 
-import io.balsa.admission.node.AuthenticatedNode;
-import io.balsa.admission.node.ResultSizes;
+import io.balsa.admission.auth.AuthenticatedNode;
 import io.balsa.etcd.proto.ResponseHeader;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;
@@ -20,6 +19,7 @@ import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.balsa.etcd.support;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.Access;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Password;

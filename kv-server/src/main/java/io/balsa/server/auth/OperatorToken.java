@@ -2,7 +2,7 @@ package io.balsa.server.auth;
 
 import static io.balsa.logging.ServerLog.LOG;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.api.auth.AccessWrites;
 import io.balsa.audit.AuditEntry;
 import io.balsa.kv.Access;

@@ -1,6 +1,6 @@
 package io.balsa.server.auth;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.audit.AuditEntry;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;

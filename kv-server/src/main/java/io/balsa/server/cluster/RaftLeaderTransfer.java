@@ -1,7 +1,7 @@
 package io.balsa.server.cluster;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.forward.ForwardingNode;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.loop.RaftThread;

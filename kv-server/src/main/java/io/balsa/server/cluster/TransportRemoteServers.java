@@ -1,6 +1,5 @@
 package io.balsa.server.cluster;
 
-import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.DuplicatesJson;
 import io.balsa.api.cluster.RemoteServers;
@@ -8,6 +7,7 @@ import io.balsa.forward.SingleWrites;
 import io.balsa.health.Observations;
 import io.balsa.journal.ElectionJournal;
 import io.balsa.json.JsonObject;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.TcpTransport;

@@ -3,7 +3,7 @@ package io.balsa.etcd.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.kv.Password;
 import java.util.ArrayDeque;

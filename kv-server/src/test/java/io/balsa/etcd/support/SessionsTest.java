@@ -2,7 +2,7 @@ package io.balsa.etcd.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.Access;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Password;

@@ -3,7 +3,7 @@ package io.balsa.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;

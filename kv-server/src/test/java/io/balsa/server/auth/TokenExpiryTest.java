@@ -4,7 +4,7 @@ import static io.balsa.server.auth.SteadyClock.GRACE_MILLIS;
 import static io.balsa.server.auth.TokenExpiry.INTERVAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.admission.node.Tokens;
+import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;

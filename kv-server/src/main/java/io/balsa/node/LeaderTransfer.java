@@ -1,6 +1,5 @@
-package io.balsa.admission.node;
+package io.balsa.node;
 
-import io.balsa.node.Refusal;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

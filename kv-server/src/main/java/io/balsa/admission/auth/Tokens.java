@@ -1,4 +1,4 @@
-package io.balsa.admission.node;
+package io.balsa.admission.auth;
 
 import io.balsa.kv.Credential;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.balsa.admission.node;
+package io.balsa.node;
 
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;

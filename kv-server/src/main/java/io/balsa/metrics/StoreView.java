@@ -1,6 +1,5 @@
-package io.balsa.admission.node;
+package io.balsa.metrics;
 
-import io.balsa.metrics.StoreSizes;
 import io.balsa.node.SpaceStatus;
 import java.util.function.Supplier;
 
