@@ -260,7 +260,7 @@ public final class BugZoo {
                 simulated("read IDs are reused after a restart", "8", "ReadIndexIsFresh", "ReadsAreFresh")
                         .within(500)
                         .by("node/loop/RaftLoop.java", ", firstReadId);", ", 1);"),
-                simulated("a read accepts the response to another read", "8", "ReadsAreFresh")
+                simulated("a read accepts the response to another read", "8", "ReadsAreFresh", "ReadsFollowTheLog")
                         .within(300)
                         .by(
                                 "node/read/WaitingReads.java",
@@ -396,8 +396,8 @@ public final class BugZoo {
                         .within(200)
                         .by(
                                 "node/read/WaitingReads.java",
-                                "    void requestReadIndex(long tick, boolean leaderFound) {\n",
-                                "    void requestReadIndex(long tick, boolean leaderFound) { if (leaderFound) { batches.clear(); }\n"));
+                                "void requestReadIndex(long tick, boolean leaderFound) {\n",
+                                "void requestReadIndex(long tick, boolean leaderFound) { if (leaderFound) { batches.clear(); }\n"));
     }
 
     private static List<Bug> stateMachine() {

@@ -17,6 +17,7 @@ final class FollowerReadBugs {
     static List<Bug> all() {
         return List.of(
                 counts("a read request from another term")
+                        .from(100)
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -35,6 +36,7 @@ final class FollowerReadBugs {
                 counts("a read request from a replaced disk")
                         .by("raft/Message.java", "|| this instanceof ReadIndex", ""),
                 counts("a leader that is being removed")
+                        .from(150)
                         .by(
                                 LEADER,
                                 CONFIRMED,
