@@ -11,6 +11,7 @@ import java.util.function.LongFunction;
 final class SeedRunner {
     record Failure(long seed, SimulationFailure cause) {}
 
+    private final long count;
     private final long end;
     private final LongFunction<Set<Feature>> features;
     private final int threads;
@@ -24,6 +25,7 @@ final class SeedRunner {
 
     /** @param keepGoing whether to continue after the first failure */
     SeedRunner(long first, long count, LongFunction<Set<Feature>> features, int threads, boolean keepGoing) {
+        this.count = count;
         this.end = first + count;
         this.features = features;
         this.threads = threads;
@@ -42,6 +44,9 @@ final class SeedRunner {
             worker.join();
         }
         synchronized (this) {
+            if (failures.isEmpty() && done < count) {
+                throw new IllegalStateException("a simulation thread died; only " + done + " seeds have run");
+            }
             return failures.entrySet().stream()
                     .map(failed -> new Failure(failed.getKey(), failed.getValue()))
                     .toList();
