@@ -639,13 +639,6 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Adds the applications that benchmarks/embedded measures, which depend on Hazelcast. -->
-    <profile>
-      <id>hosts</id>
-      <modules>
-        <module>benchmarks/hosts</module>
-      </modules>
-    </profile>
     <!-- All tests, except those tagged "on-demand", which run only if -Dtest names them. -->
     <profile>
       <id>full</id>
