@@ -67,7 +67,7 @@ final class LifecycleReport {
         Plot plot = Plot.overTime(
                 "A light load, a burst, and the same burst on a new leader",
                 "seconds of load, without the outage; the leader is killed at " + killedAt,
-                "operations/s (logarithmic)");
+                "operations/s");
         bySystem.forEach((system, runs) -> IntStream.range(0, timeline(any).size())
                 .forEach(second -> {
                     double median =

@@ -18,8 +18,7 @@ public final class Plot {
     private static final int TOP = 40;
     private static final int BOTTOM = 50;
     private static final int LEGEND_LINE = 20;
-    private static final List<String> COLOURS =
-            List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#999999");
+    private static final String LOGARITHMIC = " (logarithmic)";
 
     private final String title;
     private final String xLabel;
@@ -33,8 +32,8 @@ public final class Plot {
 
     private Plot(String title, String xLabel, String yLabel, boolean linearX) {
         this.title = title;
-        this.xLabel = xLabel;
-        this.yLabel = yLabel;
+        this.xLabel = linearX ? xLabel : xLabel + LOGARITHMIC;
+        this.yLabel = yLabel + LOGARITHMIC;
         this.linearX = linearX;
     }
 
@@ -145,26 +144,45 @@ public final class Plot {
         }
     }
 
-    private static void curve(StringBuilder svg, String name, List<Point> points, int number, Axis x, Axis y) {
-        String colour = COLOURS.get(number % COLOURS.size());
+    /** Returns the color of the system with which a curve's name starts. It is the same in all charts. */
+    private static String color(String curve) {
+        return switch (curve.split("[^a-z]", 2)[0]) {
+            case "balsa" -> "#0072b2";
+            case "etcd" -> "#d55e00";
+            case "zookeeper" -> "#009e73";
+            case "redis" -> "#cc79a7";
+            default -> "#999999";
+        };
+    }
+
+    private void curve(StringBuilder svg, String name, List<Point> points, int number, Axis x, Axis y) {
+        String color = color(name);
+        // Dashes distinguish the variants of one system.
+        long variant = curves.keySet().stream()
+                .limit(number)
+                .map(Plot::color)
+                .filter(color::equals)
+                .count();
+        svg.append(text("<g stroke-dasharray=\"%s\">%n", variant == 0 ? "none" : (3 * variant) + " 3"));
         StringBuilder path = new StringBuilder();
         for (Point point : points) {
             double px = x.at(point.x());
             double py = y.at(point.y().median());
             path.append(text("%s%.1f %.1f", path.isEmpty() ? "M" : " L", px, py));
-            svg.append(line(px, y.at(point.y().least()), px, y.at(point.y().greatest()), colour, 1));
-            svg.append(text("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3.5\" fill=\"%s\"/>%n", px, py, colour));
+            svg.append(line(px, y.at(point.y().least()), px, y.at(point.y().greatest()), color, 1));
+            svg.append(text("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3.5\" fill=\"%s\"/>%n", px, py, color));
         }
-        svg.append(text("<path d=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>%n", path, colour));
+        svg.append(text("<path d=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>%n", path, color));
         int legendY = TOP + 10 + number * LEGEND_LINE;
-        svg.append(line(WIDTH - RIGHT + 12, legendY, WIDTH - RIGHT + 32, legendY, colour, 3));
+        svg.append(line(WIDTH - RIGHT + 12, legendY, WIDTH - RIGHT + 32, legendY, color, 3));
         label(svg, WIDTH - RIGHT + 38, legendY + 4, "start", escape(name));
+        svg.append("</g>\n");
     }
 
-    private static String line(double x1, double y1, double x2, double y2, String colour, int width) {
+    private static String line(double x1, double y1, double x2, double y2, String color, int width) {
         return text(
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"%d\"/>%n",
-                x1, y1, x2, y2, colour, width);
+                x1, y1, x2, y2, color, width);
     }
 
     private static void label(StringBuilder svg, double x, double y, String anchor, String content) {

@@ -31,6 +31,16 @@ final class ReportTest {
     }
 
     @Test
+    void aChartUsesTheSystemsColorAndLabelsLogarithmicAxes() {
+        Plot plot = Plot.overTime("title", "seconds", "puts/s");
+        plot.add("etcd-light", 1, new Spread(1, 1, 1));
+        plot.add("etcd-light", 2, new Spread(2, 2, 2));
+        assertThat(plot.svg())
+                .contains("#d55e00", ">seconds<", ">puts/s (logarithmic)<")
+                .doesNotContain("#0072b2");
+    }
+
+    @Test
     void aSpreadIsTheMedianWithItsRange() {
         assertThat(Spread.of(List.of(5.0, 1.0, 9.0, Double.NaN))).isEqualTo(new Spread(5, 1, 9));
         assertThat(Spread.of(List.of(4.0, 2.0)).median()).isEqualTo(3);
