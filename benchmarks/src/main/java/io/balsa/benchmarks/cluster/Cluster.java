@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
+import io.balsa.process.Ports;
+import io.balsa.process.TcpProxy;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
     private final List<Member> companions = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final Thread hook = new Thread(this::killAll, "end-cluster");
     private Duration coldStart = Duration.ZERO;
 
@@ -32,14 +35,25 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all members at once and waits for the first acknowledged write. */
     public static Cluster start(ServerKind kind, int size, Tuning tuning, Path parent) throws IOException {
+        return launch(kind, size, tuning, parent, false);
+    }
+
+    /** Starts a cluster of Balsa, etcd or ZooKeeper whose members reach each other through proxies. */
+    public static Cluster startWithProxies(ServerKind kind, int size, Path parent) throws IOException {
+        return launch(kind, size, Tuning.DEFAULT, parent, true);
+    }
+
+    private static Cluster launch(ServerKind kind, int size, Tuning tuning, Path parent, boolean proxied)
+            throws IOException {
         Files.createDirectories(parent);
         Cluster cluster = new Cluster(kind, Files.createTempDirectory(parent.toAbsolutePath(), kind.name() + "-"));
         Runtime.getRuntime().addShutdownHook(cluster.hook);
         try {
             List<Address> addresses = Address.allocate(kind.members(size), cluster.directory);
+            List<Address> advertised = proxied ? cluster.startProxies(addresses) : addresses;
             for (Address address : addresses) {
                 Files.createDirectories(address.directory());
-                cluster.members.add(new Member(address, kind.prepare(address, addresses, tuning)));
+                cluster.members.add(new Member(address, kind.prepare(address, advertised, tuning)));
                 List<String> companion = kind.prepareCompanion(address, addresses, tuning);
                 if (!companion.isEmpty()) {
                     cluster.companions.add(new Member(address, companion));
@@ -51,6 +65,23 @@ public final class Cluster implements AutoCloseable {
             throw e;
         }
         return cluster;
+    }
+
+    /** Puts a proxy in front of each peer port, and returns the addresses with the proxies' ports. */
+    private List<Address> startProxies(List<Address> addresses) throws IOException {
+        List<Address> advertised = new ArrayList<>();
+        for (Address real : addresses) {
+            TcpProxy proxy = new TcpProxy(Ports.free(), real.peerPort());
+            proxies.add(proxy);
+            advertised.add(
+                    new Address(real.number(), real.directory(), real.clientPort(), proxy.port(), real.electionPort()));
+        }
+        return advertised;
+    }
+
+    /** Sets the round-trip time between the members. Requires {@link #startWithProxies}. */
+    public void delayLinks(Duration roundTrip) {
+        proxies.forEach(proxy -> proxy.latency(roundTrip.dividedBy(2)));
     }
 
     private void startAll(Tuning tuning) throws IOException {
@@ -130,10 +161,6 @@ public final class Cluster implements AutoCloseable {
         return sum;
     }
 
-    public Usage usage(int member) throws IOException {
-        return members.get(member).usage();
-    }
-
     /** Returns the CPU time that the running members have spent on JIT compilation. */
     public double compilerSeconds() throws IOException {
         double seconds = 0;
@@ -150,6 +177,16 @@ public final class Cluster implements AutoCloseable {
     /** Returns whether this member is healthy, as it must be before the next fault. */
     public boolean serves(int member) {
         return kind.isHealthy(members.get(member).address, addresses());
+    }
+
+    /** Waits until every member is healthy. */
+    public void awaitAllServing() throws IOException {
+        long begin = System.nanoTime();
+        for (int member = 0; member < members.size(); member++) {
+            while (!serves(member)) {
+                awaitNextTry(begin);
+            }
+        }
     }
 
     /** Transfers leadership to the next member. */
@@ -181,6 +218,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         killAll();
+        proxies.forEach(TcpProxy::close);
         Runtime.getRuntime().removeShutdownHook(hook);
         delete(directory);
     }

@@ -81,7 +81,7 @@ public final class EtcdServers implements ServerKind {
                 "--listen-client-urls=" + self.clientUrl() + (certificates == null ? "" : "," + encryptedUrl(self)),
                 "--advertise-client-urls=" + self.clientUrl(),
                 "--listen-peer-urls=" + peerUrl(self),
-                "--initial-advertise-peer-urls=" + peerUrl(self),
+                "--initial-advertise-peer-urls=" + peerUrl(all.get(self.number() - 1)),
                 "--initial-cluster=" + peers,
                 "--initial-cluster-state=new",
                 "--initial-cluster-token=" + all.get(0).peerPort(),

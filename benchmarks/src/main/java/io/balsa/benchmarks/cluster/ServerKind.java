@@ -23,7 +23,12 @@ public interface ServerKind {
         return nodes;
     }
 
-    /** Writes what the member needs into its directory, which exists, and returns its command line. */
+    /**
+     * Writes what the member needs into its directory, which exists, and returns its command line.
+     *
+     * @param self the address on which the member listens
+     * @param all the addresses at which the members reach each other
+     */
     List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException;
 
     /** Returns the command line of a companion process for the member, or an empty list. Faults do not affect it. */

@@ -8,10 +8,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 
 /**
@@ -31,6 +37,7 @@ public final class TcpProxy implements Closeable {
     private final ServerSocket listening;
     private final Set<Direction> cut = EnumSet.noneOf(Direction.class);
     private final Set<Socket> open = new HashSet<>();
+    private volatile long latencyNanos;
     private long delayMillis;
     private long heldBack;
     private long delayed;
@@ -46,7 +53,7 @@ public final class TcpProxy implements Closeable {
         listening = new ServerSocket();
         listening.setReuseAddress(true);
         listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 64);
-        spawn("accept", this::accept);
+        daemon("accept", this::accept).start();
     }
 
     public int port() {
@@ -73,7 +80,12 @@ public final class TcpProxy implements Closeable {
         return delayed;
     }
 
-    /** Delays all further data by this time. */
+    /** Delivers all further data this much later in each direction, without limiting the amount in transit. */
+    public void latency(Duration oneWay) {
+        latencyNanos = oneWay.toNanos();
+    }
+
+    /** Delays each further chunk of up to 64 KiB by this time before reading the next, which limits the bandwidth. */
     public synchronized void delay(long millis) {
         delayMillis = millis;
     }
@@ -96,10 +108,10 @@ public final class TcpProxy implements Closeable {
         closeConnections();
     }
 
-    private void spawn(String name, Runnable task) {
+    private Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, "proxy-" + name + "-" + port());
         thread.setDaemon(true);
-        thread.start();
+        return thread;
     }
 
     private void accept() {
@@ -122,8 +134,8 @@ public final class TcpProxy implements Closeable {
             target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort.getAsInt()), 1000);
             client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
-            spawn("forward", () -> pump(client, target, Direction.FORWARD));
-            spawn("back", () -> pump(target, client, Direction.BACK));
+            daemon("forward", () -> pump(client, target, Direction.FORWARD)).start();
+            daemon("back", () -> pump(target, client, Direction.BACK)).start();
         } catch (IOException refused) {
             forget(client);
             forget(target);
@@ -132,17 +144,28 @@ public final class TcpProxy implements Closeable {
 
     private void pump(Socket from, Socket to, Direction direction) {
         byte[] chunk = new byte[CHUNK_BYTES];
+        ExecutorService deliveries = Executors.newSingleThreadExecutor(task -> daemon("latency", task));
+        CompletableFuture<?> lastDelivery = CompletableFuture.completedFuture(null);
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 awaitDelay(System.nanoTime());
                 awaitOpen(direction);
-                out.write(chunk, 0, count);
+                if (latencyNanos == 0) {
+                    lastDelivery.join();
+                    out.write(chunk, 0, count);
+                } else {
+                    long dueNanos = System.nanoTime() + latencyNanos;
+                    byte[] data = Arrays.copyOf(chunk, count);
+                    lastDelivery = CompletableFuture.runAsync(() -> deliver(data, to, dueNanos), deliveries);
+                }
             }
         } catch (IOException broken) {
             // Treated as the end of the stream: both sockets are closed below.
         }
+        lastDelivery.join();
+        deliveries.shutdown();
         try {
             awaitOpen(direction);
         } catch (IOException proxyClosed) {
@@ -150,6 +173,17 @@ public final class TcpProxy implements Closeable {
         }
         forget(from);
         forget(to);
+    }
+
+    private void deliver(byte[] data, Socket to, long dueNanos) {
+        while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+        try {
+            to.getOutputStream().write(data);
+        } catch (IOException broken) {
+            forget(to); // The opposite direction then closes the other socket.
+        }
     }
 
     private synchronized void awaitDelay(long sinceNanos) throws IOException {
