@@ -105,14 +105,14 @@ public final class Compare implements Callable<Integer> {
 
     @Option(
             names = "--light-seconds",
-            defaultValue = "20",
+            defaultValue = "80",
             description = "Duration of the light load in the workloads lifecycle and lifecycle-kubernetes.")
     private int lightSeconds;
 
     @Option(
             names = "--rounds",
             defaultValue = "5",
-            description = "Number of rounds. Use 0 to run only --fail-over or --growth.")
+            description = "Number of rounds. Use 0 to run only --fail-over, --growth or --round-trip-ms.")
     private int rounds;
 
     @Option(
@@ -135,6 +135,13 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             description = "Key counts, in ascending order, at which to measure a growing cluster.")
     private List<Long> growth = new ArrayList<>();
+
+    @Option(
+            names = "--round-trip-ms",
+            defaultValue = "0",
+            description =
+                    "Count the round trips per put, get and lock, with this simulated round-trip time between the servers.")
+    private int roundTripMillis;
 
     @Option(names = "--minutes-max", defaultValue = "180", description = "Time limit after which no new run starts.")
     private int minutesMax;
@@ -253,6 +260,14 @@ public final class Compare implements Callable<Integer> {
         } else if (!settings.workloads().isEmpty()) {
             loads.run(() -> report.write(out));
         }
+        if (roundTripMillis > 0) {
+            RoundTrips roundTrips = new RoundTrips(settings, Duration.ofMillis(roundTripMillis), results);
+            for (MeasuredSystem system : settings.systems()) {
+                console.println("round trips: " + system.name());
+                guarded(results, system.name() + ", round trips", () -> roundTrips.run(system));
+                report.write(out);
+            }
+        }
         FailOvers failoverRuns = new FailOvers(settings, results, console);
         Growth growing = new Growth(settings, loads, console);
         for (MeasuredSystem system : systems) {
@@ -282,16 +297,18 @@ public final class Compare implements Callable<Integer> {
     }
 
     private interface Part {
-        void run() throws IOException, InterruptedException;
+        void run() throws Exception;
     }
 
     private void guarded(Results results, String what, Part part) throws InterruptedException {
         try {
             part.run();
-        } catch (IOException e) {
+        } catch (InterruptedException interrupted) {
+            throw interrupted;
+        } catch (Exception e) { // The client libraries declare Exception.
             results.fail(what + " failed: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-            console.println("FAILED: " + what + ": " + e.getMessage());
+            console.println("FAILED: " + what + ": " + e);
         }
     }
 

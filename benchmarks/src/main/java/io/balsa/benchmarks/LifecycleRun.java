@@ -22,6 +22,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
@@ -63,7 +65,7 @@ final class LifecycleRun {
             while (System.nanoTime() - begin < settings.warmUp().toNanos()) {
                 StoreClient.await(client.put());
                 StoreClient.await(client.get());
-                client.lockAndUnlock();
+                client.lock().close();
             }
         }
         var unused = burst();
@@ -79,9 +81,7 @@ final class LifecycleRun {
     }
 
     private void prepare() throws IOException, InterruptedException {
-        for (int member = 0; member < cluster.addresses().size(); member++) {
-            awaitServing(member);
-        }
+        cluster.awaitAllServing();
         try (Driver driver = openDriver()) {
             if (!load.workload().kinds().stream().allMatch(driver::supports)) {
                 throw new IOException(
@@ -116,30 +116,40 @@ final class LifecycleRun {
 
     private static Lifecycle.Light measure(List<StoreClient> clients, int seconds) throws Exception {
         try (LightLoad light = new LightLoad(clients)) {
-            List<Double> locks = new ArrayList<>();
+            NavigableMap<Double, Double> locks = new TreeMap<>();
             do {
                 double begin = light.seconds();
-                clients.get(locks.size() % clients.size()).lockAndUnlock();
-                locks.add((light.seconds() - begin) * 1e3);
+                clients.get(locks.size() % clients.size()).lock().close();
+                locks.put(begin, (light.seconds() - begin) * 1e3);
                 Thread.sleep(LOCK_PAUSE_MILLIS);
             } while (light.seconds() < seconds);
-            List<Sample> samples = light.await(0, seconds);
-            List<Double> puts = millis(samples, Sample.Series.PUT);
-            List<Double> gets = millis(samples, Sample.Series.GET);
+            long calls = light.await(0, seconds).stream()
+                    .filter(sample -> sample.series() != Sample.Series.CACHE)
+                    .count();
             return new Lifecycle.Light(
                     seconds,
-                    (puts.size() + gets.size() + locks.size()) / (double) seconds,
-                    Spread.of(puts).median(),
-                    Spread.of(gets).median(),
-                    Spread.of(locks).median());
+                    (calls + locks.size()) / (double) seconds,
+                    medians(light, locks, 0, Math.min(seconds, Lifecycle.Light.EARLY_SECONDS)),
+                    medians(light, locks, Math.min(seconds, Lifecycle.Light.RUNNING_SECOND), seconds));
         }
     }
 
-    private static List<Double> millis(List<Sample> samples, Sample.Series series) {
-        return samples.stream()
-                .filter(sample -> sample.series() == series)
-                .map(Sample::effectiveMillis)
-                .toList();
+    /** Returns the medians between two seconds of the load. {@code locks} maps each lock's start to its latency. */
+    private static Lifecycle.Medians medians(
+            LightLoad light, NavigableMap<Double, Double> locks, double from, double to) throws InterruptedException {
+        List<Sample> samples = light.await(from, to);
+        return new Lifecycle.Medians(
+                median(samples, Sample.Series.PUT),
+                median(samples, Sample.Series.GET),
+                Spread.of(locks.subMap(from, to).values()).median());
+    }
+
+    private static double median(List<Sample> samples, Sample.Series series) {
+        return Spread.of(samples.stream()
+                        .filter(sample -> sample.series() == series)
+                        .map(Sample::effectiveMillis)
+                        .toList())
+                .median();
     }
 
     private Lifecycle.Burst burst() throws IOException, InterruptedException {

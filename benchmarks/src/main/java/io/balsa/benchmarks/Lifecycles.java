@@ -72,7 +72,7 @@ final class Lifecycles {
                     Locale.ROOT,
                     "  start %.1f s  light put %.2f ms  burst %,.0f ops/s  after failover %,.0f ops/s%n",
                     run.startSeconds(),
-                    run.light().putMillis(),
+                    run.light().early().putMillis(),
                     run.first().perSecondFrom(0),
                     run.afterFailover().perSecondFrom(0));
         } catch (InterruptedException interrupted) {
@@ -83,13 +83,13 @@ final class Lifecycles {
         }
     }
 
-    private static StoreClient.Factory lightClients(MeasuredSystem system) throws IOException {
+    static StoreClient.Factory lightClients(MeasuredSystem system) throws IOException {
         return switch (system.driver()) {
             case BALSA_CLIENT -> BalsaStoreClient::new;
             case JETCD, LIGHT_GRPC -> EtcdStoreClient.at(Address::clientUrl);
             case JETCD_ON_BALSA, LIGHT_GRPC_ON_BALSA -> EtcdStoreClient.at(BalsaServers::etcdUrl);
             case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::new;
-            default -> throw new IOException("its client does not support the lifecycle workloads");
+            default -> throw new IOException("its client does not support this measurement");
         };
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Uses Balsa's Java client with its default settings. */
+/** Uses Balsa's Java client with its default settings. Given a single server, it connects to no other. */
 public final class BalsaStoreClient implements StoreClient {
     private static final int ELECTIONS_MAX = 1000;
 
@@ -22,10 +22,12 @@ public final class BalsaStoreClient implements StoreClient {
     private final Duration lockTtl;
     private CachedPrefix cache = CachedPrefix.of(List.of());
     private @Nullable Held lock;
+    private CompletableFuture<?> lossReport = new CompletableFuture<>();
 
     public BalsaStoreClient(List<Address> servers, String name, Duration lockTtl) {
         this.client = BalsaClient.builder()
                 .endpoints(servers.stream().map(Address::clientUrl).toList())
+                .discovery(servers.size() > 1)
                 .build();
         this.name = name;
         this.lockTtl = lockTtl;
@@ -35,6 +37,10 @@ public final class BalsaStoreClient implements StoreClient {
     public void start() {
         cache = client.cached(PREFIX);
         lock = client.lock(name).ttl(lockTtl).acquire(TIMEOUT);
+        long begin = System.nanoTime();
+        lossReport = lock.lost()
+                .thenAccept(reason -> System.err.printf(
+                        "%s lost its lock after %.1f s: %s%n", name, (System.nanoTime() - begin) / 1e9, reason));
     }
 
     @Override
@@ -48,8 +54,8 @@ public final class BalsaStoreClient implements StoreClient {
     }
 
     @Override
-    public void lockAndUnlock() {
-        client.lock(name + "-brief").ttl(lockTtl).acquire(TIMEOUT).close();
+    public AutoCloseable lock() {
+        return client.lock(name + "-brief").ttl(lockTtl).acquire(TIMEOUT);
     }
 
     @Override
@@ -82,6 +88,7 @@ public final class BalsaStoreClient implements StoreClient {
 
     @Override
     public void close() {
+        lossReport.cancel(false); // Closing the client also counts as a loss.
         client.close();
     }
 }

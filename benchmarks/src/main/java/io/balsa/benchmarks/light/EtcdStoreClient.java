@@ -69,10 +69,10 @@ public final class EtcdStoreClient implements StoreClient {
     }
 
     @Override
-    public void lockAndUnlock() throws Exception {
+    public AutoCloseable lock() throws Exception {
         ByteSequence held = StoreClient.await(client.getLockClient().lock(lockName.concat(bytes("-brief")), lease))
                 .getKey();
-        StoreClient.await(client.getLockClient().unlock(held));
+        return () -> StoreClient.await(client.getLockClient().unlock(held));
     }
 
     @Override

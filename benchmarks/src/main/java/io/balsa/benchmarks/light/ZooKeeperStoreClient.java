@@ -71,9 +71,9 @@ public final class ZooKeeperStoreClient implements StoreClient {
     }
 
     @Override
-    public void lockAndUnlock() throws Exception {
+    public AutoCloseable lock() throws Exception {
         acquire(briefLock);
-        briefLock.release();
+        return briefLock::release;
     }
 
     /** Bypasses Curator's retries, which would repeat puts whose outcome is unknown. */

@@ -77,7 +77,8 @@ final class Csv {
     /** Each burst has a line, whose last field lists the operations of each second. */
     static String lifecycles(List<Lifecycle> runs) {
         StringBuilder csv = new StringBuilder("system,workload,round,startSeconds,lightPutMillis,lightGetMillis,"
-                + "lightLockMillis,burst,failed,compilerShare,donePerSecond\n");
+                + "lightLockMillis,runningPutMillis,runningGetMillis,runningLockMillis,"
+                + "burst,failed,compilerShare,donePerSecond\n");
         for (Lifecycle run : runs) {
             burstLine(csv, run, "first", run.first());
             burstLine(csv, run, "after-failover", run.afterFailover());
@@ -92,9 +93,12 @@ final class Csv {
                 run.workload(),
                 run.round(),
                 run.startSeconds(),
-                run.light().putMillis(),
-                run.light().getMillis(),
-                run.light().lockMillis(),
+                run.light().early().putMillis(),
+                run.light().early().getMillis(),
+                run.light().early().lockMillis(),
+                run.light().running().putMillis(),
+                run.light().running().getMillis(),
+                run.light().running().lockMillis(),
                 name,
                 burst.failed(),
                 burst.compilerShare(),

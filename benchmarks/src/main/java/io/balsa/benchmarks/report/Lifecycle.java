@@ -9,9 +9,16 @@ public record Lifecycle(
      * The results of the light load.
      *
      * @param seconds the duration
-     * @param putMillis the median latency of a put; likewise for a get, and for acquiring and releasing a lock
+     * @param early the latencies in the first {@link #EARLY_SECONDS}
+     * @param running the latencies from {@link #RUNNING_SECOND} on, which are NaN if the load had ended by then
      */
-    public record Light(int seconds, double perSecond, double putMillis, double getMillis, double lockMillis) {}
+    public record Light(int seconds, double perSecond, Medians early, Medians running) {
+        public static final int EARLY_SECONDS = 20;
+        public static final int RUNNING_SECOND = 60;
+    }
+
+    /** The median latencies of a put, of a get, and of acquiring and releasing a lock. */
+    public record Medians(double putMillis, double getMillis, double lockMillis) {}
 
     /**
      * The results of one burst.

@@ -25,12 +25,30 @@ final class LifecycleReport {
     Markdown table() {
         Markdown table = Markdown.table(cells("", bySystem.keySet().stream()));
         row(table, "Start to first write, s", Lifecycle::startSeconds);
-        row(table, "Light load: put, median ms", run -> run.light().putMillis());
-        row(table, "Light load: get, median ms", run -> run.light().getMillis());
-        row(table, "Light load: lock and unlock, median ms", run -> run.light().lockMillis());
+        int seconds = bySystem.values().iterator().next().get(0).light().seconds();
+        lightRows(
+                table,
+                "first " + Math.min(seconds, Lifecycle.Light.EARLY_SECONDS),
+                run -> run.light().early());
+        if (seconds > Lifecycle.Light.RUNNING_SECOND) {
+            lightRows(
+                    table,
+                    "after " + Lifecycle.Light.RUNNING_SECOND,
+                    run -> run.light().running());
+        }
         burstRows(table, "Burst", Lifecycle::first);
         burstRows(table, "Burst after failover", Lifecycle::afterFailover);
         return table;
+    }
+
+    private void lightRows(Markdown table, String period, Function<Lifecycle, Lifecycle.Medians> medians) {
+        String name = "Light load, " + period + " s: ";
+        row(table, name + "put, median ms", run -> medians.apply(run).putMillis());
+        row(table, name + "get, median ms", run -> medians.apply(run).getMillis());
+        row(
+                table,
+                name + "lock and unlock, median ms",
+                run -> medians.apply(run).lockMillis());
     }
 
     private void burstRows(Markdown table, String name, Function<Lifecycle, Lifecycle.Burst> burst) {

@@ -66,7 +66,7 @@ public final class Markdown {
     /**
      * Formats a number with about three significant digits, as an integer from 100 on, and as an en dash if unknown.
      */
-    static String number(double number) {
+    public static String number(double number) {
         if (Double.isNaN(number)) {
             return "–";
         }

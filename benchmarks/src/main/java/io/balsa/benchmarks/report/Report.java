@@ -62,6 +62,7 @@ public final class Report {
         }
         lifecycles().forEach((name, runs) -> section(text, "Workload: " + name, new LifecycleReport(runs).table()));
         section(text, "Latency at a fixed rate, measured from each operation's scheduled start", openLoop());
+        section(text, "Round trips per call, with simulated delay between the servers", roundTrips());
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
         plots.keySet()
@@ -155,6 +156,18 @@ public final class Report {
                         median(rounds, run -> run.result().latencies().max()));
             }
         });
+        return table;
+    }
+
+    private Markdown roundTrips() {
+        Markdown table = Markdown.table("system", "call", "at the leader", "at a follower");
+        for (RoundTripCount count : results.roundTrips()) {
+            table.row(
+                    count.system(),
+                    count.call(),
+                    Markdown.spread(count.atLeader()),
+                    Markdown.spread(count.atFollower()));
+        }
         return table;
     }
 

@@ -12,6 +12,7 @@ public final class Results {
     private final List<Outage> outages = new ArrayList<>();
     private final List<ColdStart> coldStarts = new ArrayList<>();
     private final List<Lifecycle> lifecycles = new ArrayList<>();
+    private final List<RoundTripCount> roundTrips = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
 
@@ -29,6 +30,10 @@ public final class Results {
 
     public void add(Lifecycle lifecycle) {
         lifecycles.add(lifecycle);
+    }
+
+    public void add(RoundTripCount count) {
+        roundTrips.add(count);
     }
 
     /** Adds a note for the report's reader, such as a skipped system. */
@@ -62,6 +67,10 @@ public final class Results {
 
     public List<Lifecycle> lifecycles() {
         return List.copyOf(lifecycles);
+    }
+
+    public List<RoundTripCount> roundTrips() {
+        return List.copyOf(roundTrips);
     }
 
     public List<String> notes() {

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -34,8 +33,6 @@ final class Experiment implements AutoCloseable {
     private static final int WARM_UP_ROUNDS_MIN = 200;
     private static final double SETTLE_SECONDS = 0.5;
     private static final double HEALTHY_SECONDS = 2.5;
-    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
-    private static final long RETRY_PAUSE_MILLIS = 100;
     private static final Load FULL_LOAD =
             new Load(Workload.named("put"), 256, 10_000, Duration.ZERO, Duration.ZERO, StoreClient.TIMEOUT);
 
@@ -59,32 +56,21 @@ final class Experiment implements AutoCloseable {
     }
 
     Trial run(Duration warmUp, int seconds) throws Exception {
-        for (int member = 0; member < NODES; member++) {
-            awaitServing(member);
-        }
+        cluster.awaitAllServing();
         startClients(SHORT_TTL);
         startClients(LONG_TTL);
-        Leadership before = retry(clients.get(0)::leadership);
+        Leadership before = StoreClient.retry(clients.get(0)::leadership);
         warmUp(warmUp);
         List<Sample> samples = measure(seconds);
-        long shortLocksLost = lostLocks(clients.subList(0, NODES));
-        long longLocksLost = lostLocks(clients.subList(NODES, clients.size()));
-        Leadership after = retry(clients.get(0)::leadership);
+        long shortLocksLost = StoreClient.lostLocks(clients.subList(0, NODES));
+        long longLocksLost = StoreClient.lostLocks(clients.subList(NODES, clients.size()));
+        Leadership after = StoreClient.retry(clients.get(0)::leadership);
         Counts counts = new Counts(
                 shortLocksLost,
                 longLocksLost,
                 after.changes() - before.changes(),
                 after.transfers() - before.transfers());
         return new Trial(subject.name(), subject.setup(), fault, seconds, counts, fullLoadPuts.sum(), samples);
-    }
-
-    private void awaitServing(int member) throws Exception {
-        retry(() -> {
-            if (!cluster.serves(member)) {
-                throw new IOException(cluster.addresses().get(member).id() + " accepts no writes");
-            }
-            return member;
-        });
     }
 
     /** Starts one client per server, with that server as its first endpoint. */
@@ -164,29 +150,6 @@ final class Experiment implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         };
-    }
-
-    private static long lostLocks(List<StoreClient> holders) throws Exception {
-        long lost = 0;
-        for (StoreClient holder : holders) {
-            lost += retry(holder::holdsLock) ? 0 : 1;
-        }
-        return lost;
-    }
-
-    /** Retries a query while the cluster starts or recovers. */
-    private static <T> T retry(Callable<T> query) throws Exception {
-        long begin = System.nanoTime();
-        while (true) {
-            try {
-                return query.call();
-            } catch (Exception failed) {
-                if (failed instanceof InterruptedException || System.nanoTime() - begin > RETRY_MAX.toNanos()) {
-                    throw failed;
-                }
-                Thread.sleep(RETRY_PAUSE_MILLIS);
-            }
-        }
     }
 
     @Override

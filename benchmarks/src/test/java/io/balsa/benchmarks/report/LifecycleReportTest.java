@@ -20,12 +20,20 @@ class LifecycleReportTest {
         assertThat(table(List.of(run(1_000, 10)))).contains("from 0 s").doesNotContain("from 20 s", "NaN");
     }
 
+    @Test
+    void reportsTheLightLoadAfterTheFirstMinuteSeparately() {
+        assertThat(table(List.of(run(1_000, 80))))
+                .contains("first 20 s: get, median ms | 5.00 |", "after 60 s: get, median ms | 2.00 |");
+        assertThat(table(List.of(run(1_000, 10)))).contains("first 10 s").doesNotContain("after 60 s");
+    }
+
     private static String table(List<Lifecycle> runs) {
         return new LifecycleReport(runs).table().toString().replaceAll(" +", " ");
     }
 
     private static Lifecycle run(long rate, int seconds) {
-        Lifecycle.Light light = new Lifecycle.Light(10, 70, 1, 1, 2);
+        Lifecycle.Light light =
+                new Lifecycle.Light(seconds, 70, new Lifecycle.Medians(4, 5, 6), new Lifecycle.Medians(1, 2, 3));
         return new Lifecycle("balsa", "lifecycle", 1, 5, light, burst(rate, seconds), burst(2 * rate, seconds));
     }
 
