@@ -30,7 +30,7 @@ import org.apache.zookeeper.data.Stat;
  * is not supported.
  */
 final class ZooKeeperDriver implements Driver, Reader {
-    private static final String PARENT = "/bench";
+    private static final String PARENT = Keys.ZOOKEEPER_PARENT;
     private static final long CONNECT_SECONDS = 30;
     private static final byte[] NOTHING = new byte[0];
     private static final int ANY_VERSION = -1;

@@ -9,6 +9,8 @@ public final class Keys {
     public static final String END = "bench.";
     /** The key of {@link Kind#CAS}. It sorts after {@link #END}, so range reads never return it. */
     public static final String HOT = "hot-0000000000000";
+    /** The node whose children are the keys in ZooKeeper. */
+    public static final String ZOOKEEPER_PARENT = "/bench";
 
     public static final int DIGITS = 12;
     /** The number of keys that one {@link Kind#RANGE} reads. */

@@ -1,11 +1,9 @@
 package io.balsa.benchmarks.lock;
 
+import io.balsa.client.Held;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 
 /** A process that leads several elections, with one client for each, until it is killed. */
 public final class Holder {
@@ -13,11 +11,16 @@ public final class Holder {
 
     private Holder() {}
 
-    /** Starts the process, and returns once it leads the elections e0, e1 and so on. */
+    static String election(long holderPid, int number) {
+        return "e" + holderPid + "-" + number;
+    }
+
+    /** Starts the process, and returns once it leads its elections. */
     static Process start(Recipe recipe, Duration ttl, int elections, String servers) throws IOException {
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
                         "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Holder.class.getName(),
@@ -40,13 +43,17 @@ public final class Holder {
         Recipe recipe = Recipe.valueOf(arguments[0].toUpperCase(Locale.ROOT));
         Duration ttl = Duration.ofMillis(Long.parseLong(arguments[1]));
         int elections = Integer.parseInt(arguments[2]);
-        List<CompletableFuture<Runnable>> leads = new ArrayList<>();
+        recipe.warmUp(arguments[3]);
         for (int i = 0; i < elections; i++) {
-            leads.add(recipe.open(List.of(arguments[3].split(",", -1)), ttl).campaign("e" + i));
+            if (recipe.open(arguments[3], ttl)
+                            .campaign(election(ProcessHandle.current().pid(), i))
+                            .join()
+                    instanceof Held held) {
+                var unused = held.lost().thenRun(() -> System.err.println("holder: " + held));
+            }
             // Stagger the clients, so that their renewals are spread out like those of independent programs.
             Thread.sleep(ttl.toMillis() / 3 / elections);
         }
-        CompletableFuture.allOf(leads.toArray(CompletableFuture<?>[]::new)).join();
         System.out.println(LEADS);
         // Exit when the parent process does, which closes standard input.
         while (System.in.read() >= 0) {

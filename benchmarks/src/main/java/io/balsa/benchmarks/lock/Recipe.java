@@ -1,41 +1,71 @@
 package io.balsa.benchmarks.lock;
 
 import io.balsa.benchmarks.cluster.Address;
-import io.balsa.client.BalsaClient;
+import io.balsa.benchmarks.cluster.Tuning;
+import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.light.BalsaStoreClient;
+import io.balsa.benchmarks.light.EtcdStoreClient;
+import io.balsa.benchmarks.light.StoreClient;
+import io.balsa.benchmarks.light.ZooKeeperStoreClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The usual way to elect a leader with each system. */
 enum Recipe {
     /** {@code client.lock(name).acquire}. */
-    BALSA {
-        @Override
-        Session open(List<String> servers, Duration ttl) {
-            BalsaClient client = BalsaClient.builder()
-                    .endpoints(
-                            servers.stream().map(server -> "http://" + server).toList())
-                    .build();
-            return new BalsaSession(client, ttl);
-        }
-    },
+    BALSA(DriverKind.BALSA_CLIENT),
     /** The servers' election service, which works like Go's {@code concurrency.Election}. */
-    ETCD {
-        @Override
-        Session open(List<String> servers, Duration ttl) {
-            return new EtcdSession(servers, ttl);
-        }
-    },
+    ETCD(DriverKind.JETCD),
     /** Curator's {@code LeaderLatch}. */
-    ZOOKEEPER {
-        @Override
-        Session open(List<String> servers, Duration ttl) {
-            return new ZooKeeperSession(servers, ttl);
-        }
-    };
+    ZOOKEEPER(DriverKind.ZOOKEEPER_ASYNC);
 
-    /** Opens a client of {@code servers}, which are addresses such as {@code 127.0.0.1:2379}. */
-    abstract Session open(List<String> servers, Duration ttl);
+    /** The TTL of leases whose expiry is not being measured. */
+    static final Duration LONG_TTL = Duration.ofHours(1);
+
+    private static final Duration WARM_UP_TTL = Duration.ofSeconds(3);
+
+    final DriverKind driver;
+
+    Recipe(DriverKind driver) {
+        this.driver = driver;
+    }
+
+    /** Opens a client of {@code servers}, which are comma-separated addresses such as {@code 127.0.0.1:2379}. */
+    Session open(String servers, Duration ttl) {
+        List<String> addresses = List.of(servers.split(",", -1));
+        return switch (this) {
+            case BALSA -> new BalsaSession(addresses, ttl);
+            case ETCD -> new EtcdSession(addresses, ttl);
+            case ZOOKEEPER -> new ZooKeeperSession(addresses, ttl);
+        };
+    }
+
+    /** Leads one election for several renewals, so that class loading does not use up a short TTL afterwards. */
+    void warmUp(String servers) throws Exception {
+        try (Session session = open(servers, WARM_UP_TTL)) {
+            session.campaign("warm-up-" + ProcessHandle.current().pid()).get(Session.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            Thread.sleep(WARM_UP_TTL.toMillis());
+        }
+    }
+
+    StoreClient.Factory holders() {
+        return switch (this) {
+            case BALSA -> BalsaStoreClient::new;
+            case ETCD -> EtcdStoreClient.at(Address::clientUrl);
+            case ZOOKEEPER -> ZooKeeperStoreClient::new;
+        };
+    }
+
+    /** Returns the TTL that the servers grant: at least 1.5 election timeouts in etcd, 2 to 20 ticks in ZooKeeper. */
+    int grantedSeconds(int requested, Tuning tuning) {
+        return switch (this) {
+            case BALSA -> requested;
+            case ETCD -> tuning == Tuning.TIGHT ? requested : Math.max(2, requested);
+            case ZOOKEEPER -> tuning == Tuning.TIGHT ? Math.min(4, requested) : Math.min(40, Math.max(4, requested));
+        };
+    }
 
     static String servers(List<Address> addresses) {
         return addresses.stream().map(Address::clientHostAndPort).collect(Collectors.joining(","));

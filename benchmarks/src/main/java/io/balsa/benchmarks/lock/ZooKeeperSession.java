@@ -1,15 +1,16 @@
 package io.balsa.benchmarks.lock;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.balsa.benchmarks.load.Keys;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.apache.curator.retry.ExponentialBackoffRetry;
+import org.apache.zookeeper.Op;
 
 final class ZooKeeperSession implements Session {
     private static final int PAUSE_MILLIS = 100;
@@ -25,13 +26,13 @@ final class ZooKeeperSession implements Session {
     }
 
     @Override
-    public CompletableFuture<Runnable> campaign(String election) {
-        CompletableFuture<Runnable> leads = new CompletableFuture<>();
+    public CompletableFuture<?> campaign(String election) {
+        CompletableFuture<LeaderLatch> leads = new CompletableFuture<>();
         LeaderLatch latch = new LeaderLatch(client, "/elections/" + election);
         latch.addListener(new LeaderLatchListener() {
             @Override
             public void isLeader() {
-                leads.complete(() -> close(latch));
+                leads.complete(latch);
             }
 
             @Override
@@ -45,12 +46,20 @@ final class ZooKeeperSession implements Session {
         return leads;
     }
 
-    private static void close(LeaderLatch latch) {
-        try {
-            latch.close();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+    /** Uses a minimal read. Every request renews the session, and the client does not expose its pings. */
+    @Override
+    public Callable<?> renewal() {
+        return () -> client.checkExists().forPath("/");
+    }
+
+    /** Lists the keys and deletes them in one transaction, because ZooKeeper cannot delete a prefix. */
+    @Override
+    public long deleteKeys() throws Exception {
+        List<Op> deletes = client.getChildren().forPath(Keys.ZOOKEEPER_PARENT).stream()
+                .filter(key -> key.startsWith(Keys.PREFIX))
+                .map(key -> Op.delete(Keys.ZOOKEEPER_PARENT + "/" + key, -1))
+                .toList();
+        return client.getZookeeperClient().getZooKeeper().multi(deletes).size();
     }
 
     @Override

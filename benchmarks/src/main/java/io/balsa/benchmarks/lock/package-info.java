@@ -1,4 +1,4 @@
-/** Measures leadership handover times in Balsa, etcd and ZooKeeper, and the server cost of waiters and renewals. */
+/** Measures lease renewals, lost locks and leadership handovers in Balsa, etcd and ZooKeeper. */
 @NullMarked
 package io.balsa.benchmarks.lock;
 
