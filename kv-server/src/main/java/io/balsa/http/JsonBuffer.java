@@ -1,110 +1,128 @@
 package io.balsa.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.balsa.client.internal.support.Utf8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes JSON directly into a byte array that is reused for each response, without building a tree or intermediate
- * strings. Owned by one event loop.
- */
+/** Writes JSON into a byte array that is reused for each response. Owned by one event loop. */
 public final class JsonBuffer {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
-    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
     private static final int KEPT_BYTES_MAX = 64 << 10;
-    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .rootValueSeparator("")
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .build();
 
-    private byte[] bytes = new byte[1024];
-    private int length;
-    /** Whether the next field or element needs a comma before it. */
-    private boolean comma;
+    private static final class Bytes extends ByteArrayOutputStream {
+        byte[] array() {
+            return buf;
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private Bytes bytes = new Bytes();
+    private JsonGenerator json = open(bytes);
+
+    private static JsonGenerator open(Bytes bytes) {
+        try {
+            return FACTORY.createGenerator(bytes);
+        } catch (IOException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    private static void write(Step step) {
+        try {
+            step.run();
+        } catch (IOException misplaced) {
+            throw new IllegalStateException(misplaced);
+        }
+    }
 
     /** Starts the next document. */
     public JsonBuffer clear() {
-        if (bytes.length > KEPT_BYTES_MAX) {
-            bytes = new byte[1024];
+        write(json::flush);
+        bytes.reset();
+        if (capacityBytes() > KEPT_BYTES_MAX || !json.getOutputContext().inRoot()) {
+            bytes = new Bytes();
+            json = open(bytes);
         }
-        length = 0;
-        comma = false;
         return this;
     }
 
     int capacityBytes() {
-        return bytes.length;
+        return bytes.array().length;
     }
 
     /** Returns a copy of the document, which is a single line, with an ASCII prefix and suffix. */
     public ByteBuffer between(String before, String after) {
-        ByteBuffer copy = ByteBuffer.allocate(before.length() + length + after.length());
-        copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes, 0, length);
+        write(json::flush);
+        ByteBuffer copy = ByteBuffer.allocate(before.length() + bytes.size() + after.length());
+        copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes.array(), 0, bytes.size());
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
     }
 
     /** Returns a copy of the document, with a trailing newline for terminals. */
     Buffer toBuffer() {
-        put('\n');
-        return Buffer.buffer(length).appendBytes(bytes, 0, length);
+        write(json::flush);
+        bytes.write('\n');
+        return Buffer.buffer(bytes.size()).appendBytes(bytes.array(), 0, bytes.size());
     }
 
     /** Like {@link #toBuffer}, but shares the array of a large document, which {@link #clear} does not reuse. */
     ByteBuf toBody() {
-        if (length <= KEPT_BYTES_MAX) {
+        write(json::flush);
+        if (bytes.size() <= KEPT_BYTES_MAX) {
             return VertxInternals.bytesOf(toBuffer());
         }
-        put('\n');
-        return Unpooled.wrappedBuffer(bytes, 0, length);
+        bytes.write('\n');
+        return Unpooled.wrappedBuffer(bytes.array(), 0, bytes.size());
     }
 
     public void beginObject() {
-        separate();
-        put('{');
-        comma = false;
-    }
-
-    public void endObject() {
-        put('}');
-        comma = true;
-    }
-
-    public void beginArray(String name) {
-        name(name);
-        put('[');
-        comma = false;
-    }
-
-    public void endArray() {
-        put(']');
-        comma = true;
+        write(json::writeStartObject);
     }
 
     public void beginObject(String name) {
-        name(name);
-        put('{');
-        comma = false;
+        write(() -> json.writeObjectFieldStart(name));
+    }
+
+    public void endObject() {
+        write(json::writeEndObject);
+    }
+
+    public void beginArray(String name) {
+        write(() -> json.writeArrayFieldStart(name));
+    }
+
+    public void endArray() {
+        write(json::writeEndArray);
     }
 
     public void field(String name, long value) {
-        name(name);
-        number(value);
+        write(() -> json.writeNumberField(name, value));
     }
 
     public void field(String name, boolean value) {
-        name(name);
-        ascii(value ? "true" : "false");
+        write(() -> json.writeBooleanField(name, value));
     }
 
     public void field(String name, String value) {
         name(name);
-        text(value);
+        textElement(value);
     }
 
     /** Writes a field with {@code value} as a string, or with JSON null if there is no value. */
@@ -117,195 +135,64 @@ public final class JsonBuffer {
     }
 
     public void nullField(String name) {
-        name(name);
-        ascii("null");
+        write(() -> json.writeNullField(name));
     }
 
     public void nullElement() {
-        separate();
-        ascii("null");
-        comma = true;
+        write(json::writeNull);
     }
 
     /** Writes UTF-8 bytes as a string field, replacing malformed sequences. */
     public void textField(String name, byte[] value) {
         name(name);
-        if (!tryText(value, 0, value.length)) {
-            text(new String(value, StandardCharsets.UTF_8));
-        }
+        textElement(value);
     }
 
     public void textElement(String value) {
-        textElement(value.getBytes(StandardCharsets.UTF_8));
+        text(value.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes UTF-8 bytes as an array element, replacing malformed sequences. */
     public void textElement(byte[] value) {
-        separate();
-        if (!tryText(value, 0, value.length)) {
-            text(new String(value, StandardCharsets.UTF_8));
-        }
-        comma = true;
+        text(Utf8.isValid(value) ? value : new String(value, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
     }
 
     public void element(long value) {
-        separate();
-        number(value);
-        comma = true;
+        write(() -> json.writeNumber(value));
     }
 
     /** Writes an array element that is already encoded as JSON. */
-    public void element(byte[] json) {
-        separate();
-        raw(json);
-        comma = true;
+    public void element(byte[] encoded) {
+        write(() -> json.writeRawValue(new String(encoded, StandardCharsets.UTF_8)));
     }
 
     /** Writes the fields {@code value} and {@code encoding}: text if the bytes are UTF-8, otherwise base64. */
     public void valueFields(ByteBuffer value) {
         byte[] source = new byte[value.remaining()];
         value.get(value.position(), source);
-        name("value");
-        boolean isText = tryText(source, 0, source.length);
-        if (!isText) {
-            put('"');
-            raw(Base64.getEncoder().encode(source));
-            put('"');
-        }
-        field("encoding", isText ? "utf8" : "base64");
+        field("encoding", textOrBase64("value", source) ? "utf8" : "base64");
     }
 
     /** Writes the field {@code key}: text if the bytes are UTF-8, otherwise base64 with {@code keyEncoding}. */
     public void keyFields(byte[] key) {
-        name("key");
-        if (!tryText(key, 0, key.length)) {
-            text(Base64.getEncoder().encodeToString(key));
+        if (!textOrBase64("key", key)) {
             field("keyEncoding", "base64");
         }
     }
 
+    /** Writes a field, and returns whether its value is text. */
+    private boolean textOrBase64(String name, byte[] value) {
+        boolean isText = Utf8.isValid(value);
+        name(name);
+        text(isText ? value : Base64.getEncoder().encode(value));
+        return isText;
+    }
+
     private void name(String name) {
-        separate();
-        put('"');
-        ascii(name);
-        put('"');
-        put(':');
-        comma = true;
+        write(() -> json.writeFieldName(name));
     }
 
-    private void separate() {
-        if (comma) {
-            put(',');
-        }
-    }
-
-    private void text(String value) {
-        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-        boolean wellFormed = tryText(utf8, 0, utf8.length);
-        assert wellFormed;
-    }
-
-    private void number(long value) {
-        if (value < 0 || value > Integer.MAX_VALUE) {
-            ascii(Long.toString(value));
-            return;
-        }
-        int digits = 1;
-        for (long power = 10; value >= power; power *= 10) {
-            digits++;
-        }
-        reserve(digits);
-        int rest = (int) value;
-        for (int at = length + digits - 1; at >= length; at--) {
-            bytes[at] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
-        length += digits;
-    }
-
-    /** Writes a string, or writes nothing and returns false if the bytes are not UTF-8. */
-    private boolean tryText(byte[] source, int from, int to) {
-        int begin = length;
-        reserve(to - from + 2);
-        bytes[length++] = '"';
-        int at = from;
-        int copied = from;
-        while (at < to) {
-            byte b = source[at];
-            if (b >= 0x20 && b != '"' && b != '\\') {
-                at++;
-                while (at + Long.BYTES <= to && isPlainAscii((long) LONGS.get(source, at))) {
-                    at += Long.BYTES;
-                }
-            } else if (b < 0) {
-                int size = Utf8.sequence(source, at, to);
-                if (size == 0) {
-                    length = begin;
-                    return false;
-                }
-                at += size;
-            } else {
-                copy(source, copied, at);
-                escape(b);
-                copied = ++at;
-            }
-        }
-        copy(source, copied, to);
-        put('"');
-        return true;
-    }
-
-    /**
-     * Returns whether all eight bytes are ASCII and need no JSON escape. The subtractions set a byte's top bit only if
-     * the word contains a control character, a quote or a backslash.
-     */
-    private static boolean isPlainAscii(long eight) {
-        long control = eight - EACH_BYTE * 0x20;
-        long quote = (eight ^ (EACH_BYTE * '"')) - EACH_BYTE;
-        long backslash = (eight ^ (EACH_BYTE * '\\')) - EACH_BYTE;
-        return ((eight | control | quote | backslash) & (EACH_BYTE << 7)) == 0;
-    }
-
-    private void escape(byte b) {
-        put('\\');
-        switch (b) {
-            case '"', '\\' -> put((char) b);
-            case '\n' -> put('n');
-            case '\r' -> put('r');
-            case '\t' -> put('t');
-            default -> {
-                ascii("u00");
-                put((char) HEX[b >> 4]);
-                put((char) HEX[b & 15]);
-            }
-        }
-    }
-
-    private void copy(byte[] source, int from, int to) {
-        reserve(to - from);
-        System.arraycopy(source, from, bytes, length, to - from);
-        length += to - from;
-    }
-
-    private void raw(byte[] source) {
-        copy(source, 0, source.length);
-    }
-
-    private void ascii(String text) {
-        reserve(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            bytes[length++] = (byte) text.charAt(i);
-        }
-    }
-
-    private void put(char ascii) {
-        reserve(1);
-        bytes[length++] = (byte) ascii;
-    }
-
-    private void reserve(int more) {
-        if (bytes.length - length < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
-        }
+    private void text(byte[] utf8) {
+        write(() -> json.writeUTF8String(utf8, 0, utf8.length));
     }
 }
