@@ -31,7 +31,8 @@ final class LockBugs {
                                 "a new lock holder keeps its wait deadline",
                                 "62",
                                 "OutcomesFollowTheLog",
-                                "ReadsAreCommitted")
+                                "ReadsAreCommitted",
+                                "WatchesFollowTheLog")
                         .by("kv/machine/LockTable.java", "holds ? moved.withDeadline(deadline) : moved", "moved"),
                 tested(
                                 "a crashed waiter holds the lock for a full TTL",

@@ -21,7 +21,11 @@ final class MembershipBugs {
                         .by(CHANGES, "if (raft.commitIndex() < firstIndex) {", "if (false) {"),
                 simulated("two membership changes run concurrently", "10", "OneChangeAtATime")
                         .by(CHANGES, "if (raft.commitIndex() < raft.membership().revision()) {", "if (false) {"),
-                simulated("a learner counts towards the quorum", "thesis §4.2.1", "CommittedIsOnAMajority")
+                simulated(
+                                "a learner counts towards the quorum",
+                                "thesis §4.2.1",
+                                "CommittedIsOnAMajority",
+                                "ReadsHaveAQuorum")
                         .within(300)
                         .by("raft/Leader.java", "        return raft.membership().majorityReached(reached);", """
                                         for (var peer : peers.entrySet()) {
