@@ -140,11 +140,13 @@ final class Recovery {
     }
 
     private void awaitLeader() {
-        await(electionsUntilLeader() * simulation.faults.timeouts.electionMillisMax() * 1_000L, this::hasAgreedLeader);
-        if (!hasAgreedLeader()) {
+        long electionsMicros = electionsUntilLeader() * simulation.faults.timeouts.electionMillisMax() * 1_000L;
+        await(electionsMicros, this::hasAgreedLeader);
+        if (!hasAgreedLeader() && isRemovalPending()) {
             // A server that is being removed gets no heartbeats, and committing its removal may need a voter that lags
             // far behind.
             await(REPLICATION_STEPS_MAX * REPLICATION_STEP_MICROS, () -> !isRemovalPending());
+            await(electionsMicros, this::hasAgreedLeader); // A removed leader hands over only now.
         }
     }
 

@@ -74,6 +74,7 @@ class SimulationTest {
     @Test
     void leaderHandsOverWhenItsRemovalCommitsAfterTheFaults() {
         assertThat(FrozenRuns.run(950_002_096).counts()).containsKeys("write", "read");
+        assertThat(FrozenRuns.run(970_007_232).counts()).containsKeys("write", "read");
     }
 
     @Test
