@@ -17,6 +17,15 @@
     (and (= (count members) (count (:nodes test)))
          (every? #(and (= "voter" (:role %)) (= 0 (:lag % 0))) members))))
 
+(defn- becomes-whole?
+  "Whether the cluster is whole at some moment of the next second. Under load, a follower is usually an entry behind."
+  [test]
+  (let [end (+ (System/nanoTime) 1000000000)]
+    (loop []
+      (or (whole? test)
+          (and (< (System/nanoTime) end)
+               (do (Thread/sleep 20) (recur)))))))
+
 (defn- await-voter
   "Waits until the node votes with another disk than this one; the proof."
   [test node old-disk]
@@ -34,7 +43,7 @@
 (defmethod nemesis/invoke! :remove-member [test op]
   (let [node (random/one-of (:nodes test))
         disk (:dataDirectoryId (member test node))]
-    (if (and (whole? test) (db/remove-member! test node))
+    (if (and (becomes-whole? test) (db/remove-member! test node))
       (do (lose-disk! test node)
           (swap! (get-in test [:db :away]) assoc :removed [node disk])
           (assoc op :value node))
@@ -51,7 +60,7 @@
 (defmethod nemesis/invoke! :wipe-disk [test op]
   (let [node (random/one-of (:nodes test))
         disk (:dataDirectoryId (member test node))]
-    (if (and disk (whole? test))
+    (if (and disk (becomes-whole? test))
       (do (lose-disk! test node)
           (swap! (get-in test [:db :away]) assoc :wiped [node disk])
           (assoc op :value node))
