@@ -45,6 +45,7 @@ final class WatchBugs {
                                 "while (revision >= 0) {\n            if (revision < log.evictedRevision()) {\n"
                                         + "                moveTo(log.positionNear(revision));\n                return true;\n            }"),
                 simulated("an up-to-date watch misses a snapshot installation", "52", WATCHES_FOLLOW_THE_LOG)
+                        .from(100)
                         .by("kv/machine/ChangeLog.java", "written = ((written >> blockShift) + 1) << blockShift;", ""),
                 simulated("changes during the initial listing are skipped", "53", WATCHES_FOLLOW_THE_LOG)
                         .by(LISTINGS, "if (watch.revision < 0) {", "if (true) {"),
