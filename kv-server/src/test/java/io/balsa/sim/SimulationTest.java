@@ -66,8 +66,8 @@ class SimulationTest {
     }
 
     @Test
-    void writesResumeAfterALongSnapshotTransferThatTheMajorityNeeds() {
-        assertThat(FrozenRuns.run(170_017_127).counts())
+    void writesResumeOnceTheMajorityHasCaughtUp() {
+        assertThat(FrozenRuns.run(971_000_414).counts())
                 .containsKeys("recovery waited for replication", "chunk stored");
     }
 
