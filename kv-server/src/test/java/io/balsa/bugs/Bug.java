@@ -83,11 +83,6 @@ public record Bug(
             return new Builder(name, category, detector, properties, seed, seedsMax);
         }
 
-        /** Runs only this seed, which originally exposed the real bug. */
-        Builder at(long seed) {
-            return new Builder(name, category, detector, properties, seed, 1);
-        }
-
         Bug by(String file, String snippet, String replacement) {
             return by(new Patch(file, snippet, replacement));
         }

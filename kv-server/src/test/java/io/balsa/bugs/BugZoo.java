@@ -245,18 +245,6 @@ public final class BugZoo {
                                         "raft/Raft.java",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, request.round())")),
-                simulated("a rejection in a new term confirms an old read (simulation)", "8", "ReadsAreFresh")
-                        .at(470)
-                        .by(
-                                new Patch(
-                                        "raft/Raft.java",
-                                        "message instanceof Message.AppendEntries) {",
-                                        "message instanceof Message.AppendEntries request) {"),
-                                new Patch(
-                                        "raft/Raft.java",
-                                        "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
-                                        "AppendEntriesReply(currentTerm(), false, 0, request.prevLog().index(),"
-                                                + " EntryId.NONE, request.round())")),
                 simulated("read IDs are reused after a restart", "8", "ReadIndexIsFresh", "ReadsAreFresh")
                         .within(500)
                         .by("node/loop/RaftLoop.java", ", firstReadId);", ", 1);"),

@@ -1,6 +1,5 @@
 package io.balsa.bugs;
 
-import static io.balsa.bugs.Bug.seenByClients;
 import static io.balsa.bugs.Bug.simulated;
 import static io.balsa.bugs.Bug.tested;
 
@@ -52,11 +51,10 @@ final class LockBugs {
                                         "kv/machine/LockTable.java",
                                         "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                         "leases.deadline(next.ttlMillis())")),
-                seenByClients(
-                                "(seen by clients) a fencing token is checked before the write is in the log",
+                tested(
+                                "a fencing token is checked before the write is in the log",
                                 "61",
-                                "FencedWritesRequireTheLock")
-                        .from(1400)
+                                "node.loop.RaftLoopTest.fencedWriteBehindAnUnappliedReleaseIsRejected")
                         .by(
                                 new Patch(
                                         "node/write/LeaseClock.java",

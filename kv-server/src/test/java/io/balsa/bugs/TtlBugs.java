@@ -24,8 +24,10 @@ final class TtlBugs {
                                 "63",
                                 "node.loop.LeaseClockTest.leaderStallDoesNotExpireLeases")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
-                simulated("a new leader commits lease time from its earlier term", "57", "LeasesLastTheirTtl")
-                        .from(590)
+                tested(
+                                "a new leader commits lease time from its earlier term",
+                                "57",
+                                "node.loop.LeaseClockTest.timeFromAnEarlierTermIsNotCounted")
                         .by(
                                 TIME,
                                 "            unreplicatedNanos = 0;\n            lastProposedIndex",

@@ -16,6 +16,7 @@ import io.balsa.node.Transport;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Envelope;
+import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -98,6 +99,21 @@ final class LeaseClockTest {
         assertThat(isAlive(lease)).isTrue();
         pass(3_000);
         assertThat(write(new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
+    }
+
+    /** The leader in between may have counted the same period. */
+    @Test
+    void timeFromAnEarlierTermIsNotCounted() {
+        long lease = grant(1_000);
+        pass(900);
+        Message heartbeat = new Message.AppendEntries(loop.status().term() + 1, log.last(), List.of(), 0, 0);
+        loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, heartbeat)))));
+        while (!loop.status().isLeader()) {
+            loop.turn(List.of(RaftLoop::tick));
+        }
+        pass(500);
+
+        assertThat(isAlive(lease)).isTrue();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -343,5 +345,29 @@ final class RaftLoopTest {
         wiped.step(new Envelope(LEADER, SELF, new Message.RequestVote(2, new EntryId(9, 1), false)));
         wiped.takeReady(0).votes().forEach(vote -> verdicts.add(vote.verdict()));
         assertThat(verdicts).containsExactly(Vote.Verdict.DISK_REPLACED, Vote.Verdict.DISK_REPLACED);
+    }
+
+    @Test
+    void fencedWriteBehindAnUnappliedReleaseIsRejected() {
+        RaftLoop leader = loop(SELF);
+        while (stateMachine.lastApplied() == 0) {
+            turn(leader, RaftLoop::tick);
+        }
+        List<Outcome> outcomes = new ArrayList<>();
+        Function<Command, Input> write = command -> loop -> loop.write(
+                CommandCodec.encode(command), 100, result -> outcomes.add(((WriteResult.Applied) result).outcome()));
+        Key lock = Key.of("lock");
+        turn(leader, write.apply(new LeaseCommand.Acquire(lock, 600_000, 0, ByteBuffer.allocate(0))));
+        turn(leader);
+        long fence = outcomes.get(0).revision();
+
+        turn(
+                leader,
+                write.apply(new LeaseCommand.Revoke(fence)),
+                write.apply(
+                        new Command.Fenced(lock, fence, new Command.Delete(Key.of("key"), Precondition.NONE, false))));
+        turn(leader);
+
+        assertThat(outcomes).last().isInstanceOf(Outcome.FenceLost.class);
     }
 }
