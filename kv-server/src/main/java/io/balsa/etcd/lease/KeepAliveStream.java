@@ -4,6 +4,7 @@ import io.balsa.admission.RemainingTtl;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveResponse;
 import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.kv.LeaseCommand;
@@ -55,20 +56,20 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
         if (isFull()) {
             call.pause();
         }
-        renew(id);
+        renew(id, true);
     }
 
-    private void renew(long id) {
+    private void renew(long id, boolean mayRepeat) {
         long requestNanos = System.nanoTime();
         node.whenReady(
                 call,
                 () -> node.write(
                         call,
                         new LeaseCommand.KeepAlive(id, 0, LeaseKind.ETCD),
-                        applied -> renewed(id, applied.outcome(), requestNanos)));
+                        applied -> renewed(id, applied.outcome(), requestNanos, mayRepeat)));
     }
 
-    private void renewed(long id, Outcome outcome, long requestNanos) {
+    private void renewed(long id, Outcome outcome, long requestNanos, boolean mayRepeat) {
         if (!call.isOpen()) {
             return;
         }
@@ -76,7 +77,12 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
                 ? RemainingTtl.seconds(granted.ttlMillis(), requestNanos)
                 : 0;
         if (seconds == 0 && outcome instanceof Outcome.Granted) {
-            renew(id); // The lease may still exist, but a TTL of 0 would say that it does not.
+            // The lease may still exist, but a TTL of 0 would say that it does not.
+            if (mayRepeat) {
+                renew(id, false);
+            } else {
+                call.fail(Errors.TIMEOUT);
+            }
             return;
         }
         count(-1);

@@ -7,6 +7,7 @@ import io.balsa.api.InProcessNode;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveResponse;
 import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.StoreSetup;
 import io.balsa.kv.Credential;
@@ -15,7 +16,10 @@ import io.balsa.kv.codec.CommandCodec;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +27,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class KeepAliveStreamTest {
     private final InProcessNode node = new InProcessNode();
-    private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
+    private long resultDelayMillis;
 
     @AfterEach
     void close() {
@@ -41,16 +46,33 @@ final class KeepAliveStreamTest {
         assertThat(node.writes()).as("the setup, the grant and two renewals").isGreaterThanOrEqualTo(4);
     }
 
-    @SuppressWarnings("unchecked") // The proxy accepts any response.
+    /** Otherwise a slow server would keep the lease of a hung client alive. */
+    @Test
+    void renewalIsRepeatedOnlyOnce() throws InterruptedException {
+        resultDelayMillis = 600;
+
+        assertThat(responseAfter(Duration.ZERO, 1_000)).isEqualTo(Errors.TIMEOUT);
+    }
+
+    private Consumer<Object> delayed(Consumer<Object> next) {
+        return result -> CompletableFuture.delayedExecutor(resultDelayMillis, TimeUnit.MILLISECONDS)
+                .execute(() -> next.accept(result));
+    }
+
     private long renewAfter(Duration delay, long ttlMillis) throws InterruptedException {
+        return ((LeaseKeepAliveResponse) responseAfter(delay, ttlMillis)).getTTL();
+    }
+
+    @SuppressWarnings("unchecked") // The proxy accepts any response.
+    private Object responseAfter(Duration delay, long ttlMillis) throws InterruptedException {
         Call<LeaseKeepAliveResponse> call = (Call<LeaseKeepAliveResponse>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Call.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "credential" -> Credential.ANONYMOUS;
                     case "timeoutMillis" -> 60_000L;
-                    case "then" -> arguments[arguments.length - 1];
-                    case "send" -> responses.add((LeaseKeepAliveResponse) arguments[0]);
+                    case "then" -> delayed((Consumer<Object>) arguments[arguments.length - 1]);
+                    case "send", "fail" -> responses.add(arguments[0]);
                     default -> true;
                 });
         node.write(CommandCodec.encode(new LeaseCommand.GrantEtcd(7, ttlMillis)), 60_000, granted -> {});
@@ -60,6 +82,6 @@ final class KeepAliveStreamTest {
                 .onRequest(LeaseKeepAliveRequest.newBuilder().setID(7).build());
         await().pollDelay(delay).until(responses::isEmpty);
         node.release();
-        return responses.take().getTTL();
+        return responses.take();
     }
 }
