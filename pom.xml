@@ -7,7 +7,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A Raft-replicated key-value store for the few facts that a whole system must agree on</description>
@@ -51,7 +51,7 @@
     <!-- But for what is published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.20.Final</netty.version>
