@@ -54,15 +54,15 @@
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <vertx.version>5.1.10</vertx.version>
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <protobuf.version>4.36.2</protobuf.version>
     <gson.version>2.13.2</gson.version>
     <picocli.version>4.7.7</picocli.version>
