@@ -102,7 +102,7 @@ final class DeadlineTest {
             @Override
             public void close() {}
         };
-        Endpoints one = new Endpoints(List.of(new Endpoint("http://h:1")));
+        Endpoints one = Endpoints.only(new Endpoint("http://h:1"));
 
         Invocation<String> invocation = new Invocation<>(
                 new Operation<>(

@@ -66,11 +66,6 @@ final class FakeStream implements AutoCloseable {
             return raw("{\"type\":\"compacted\",\"oldest\":50}\n");
         }
 
-        /** Ends the response cleanly, like a server that shuts down. */
-        void end() throws IOException {
-            body.close();
-        }
-
         /** Blocks, keeping the stream open, until the server is closed. */
         void hang() throws InterruptedException {
             closing.await();

@@ -41,8 +41,4 @@ final class ClientLimiters {
             return known.connections == 0 ? null : known;
         });
     }
-
-    int size() {
-        return byAddress.size();
-    }
 }

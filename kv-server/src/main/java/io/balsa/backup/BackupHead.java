@@ -33,10 +33,6 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
     private static final int BYTES_MAX = 4_096;
     private static final JsonFactory JSON = new JsonFactory();
 
-    public BackupHead(String cluster, long index, Instant time) {
-        this(cluster, index, time, DATA_VERSIONS.get(0), false);
-    }
-
     /** Returns the warning for the user of a last-resort backup. */
     public Optional<String> warning() {
         return isLastResort

@@ -48,10 +48,6 @@ final class Resource {
         routes.add(route);
     }
 
-    List<Route> routes() {
-        return routes;
-    }
-
     /**
      * Routes requests for the path of {@code bare} to this resource if they pass the path variable in the query
      * {@code parameter}.

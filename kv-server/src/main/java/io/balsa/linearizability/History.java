@@ -114,10 +114,6 @@ public final class History {
         complete(id, Operation.Completion.INFO);
     }
 
-    public synchronized int size() {
-        return calls.size();
-    }
-
     /**
      * Returns all operations in invocation order. A listing page becomes one get for each of the history's keys that it
      * covers. These gets share the page's revision, so together they must form a snapshot.

@@ -54,17 +54,6 @@ public final class LinearizabilityChecker {
         return check(history.operations(), configurationsMax);
     }
 
-    /** Throws AssertionError with the explanation unless the history is linearizable. */
-    public static void require(History history) {
-        Verdict verdict = check(history);
-        if (verdict instanceof Verdict.Violation violation) {
-            throw new AssertionError(violation.explanation());
-        }
-        if (verdict instanceof Verdict.TooHard) {
-            throw new AssertionError("the history is too hard to check: " + verdict);
-        }
-    }
-
     static Verdict check(List<Operation> operations, int configurationsMax) {
         Map<Key, List<Operation>> byKey = new TreeMap<>();
         for (Operation operation : operations) {

@@ -102,10 +102,6 @@ public final class DiskSpace implements SpaceStatus {
         return usage;
     }
 
-    public Limits limits() {
-        return limits;
-    }
-
     /** Returns the writable space, including reusable LMDB pages, as of the last {@link #measure}. */
     public long freeSpaceBytes() {
         return freeSpaceBytes;

@@ -77,33 +77,6 @@ record Hello(
         checkText("data-directory id", expectedDirectoryId);
     }
 
-    Hello(
-            NodeId from,
-            NodeId to,
-            String clusterId,
-            String dataDirectoryId,
-            String raftAddress,
-            String httpUrl,
-            String expectedDirectoryId,
-            long lastLogIndex,
-            boolean dialsBack,
-            int commandVersion,
-            String rejection) {
-        this(
-                from,
-                to,
-                clusterId,
-                dataDirectoryId,
-                raftAddress,
-                httpUrl,
-                expectedDirectoryId,
-                lastLogIndex,
-                dialsBack,
-                commandVersion,
-                rejection,
-                "");
-    }
-
     private static void checkText(String what, String text) {
         if (text.getBytes(StandardCharsets.UTF_8).length > TEXT_BYTES_MAX || hasControls(text)) {
             throw new IllegalArgumentException("the " + what + " '" + text + "' is longer than " + TEXT_BYTES_MAX

@@ -94,10 +94,6 @@ public final class TcpTransport implements Transport {
     private boolean listening;
     private volatile @Nullable UnaryOperator<Consumer<ByteBuffer>> forwarding;
 
-    public TcpTransport(Vertx vertx, TransportConfig config, LocalServer local) {
-        this(vertx, config, local, null);
-    }
-
     /**
      * Creates a transport, which opens no sockets before {@link #start}.
      *

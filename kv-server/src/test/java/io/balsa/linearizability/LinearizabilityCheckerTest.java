@@ -1,7 +1,6 @@
 package io.balsa.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
@@ -300,14 +299,6 @@ class LinearizabilityCheckerTest {
         history.ok(get(99, "a"), found(1_000, "a", "v", 20, 900, 800));
         assertThat(LinearizabilityChecker.check(history.operations(), 10_000))
                 .isInstanceOf(LinearizabilityChecker.Verdict.TooHard.class);
-    }
-
-    @Test
-    void assertingLinearizabilityOfABadHistoryThrowsAnErrorNamingTheOperation() {
-        history.ok(get(1, "a"), found(1, "a", "x", 1, 1, 1));
-        assertThatThrownBy(() -> LinearizabilityChecker.require(history))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("get a");
     }
 
     private void accepted() {

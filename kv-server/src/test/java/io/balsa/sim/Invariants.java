@@ -58,11 +58,6 @@ final class Invariants implements Checks {
         memberships = new MembershipInvariants(simulation);
     }
 
-    /** Returns the number of terms that had a leader. */
-    int leaders() {
-        return leaderOfTerm.size();
-    }
-
     private Observation lastObservation(SimulatedServer server) {
         return observations.computeIfAbsent(server.id, id -> new Observation());
     }

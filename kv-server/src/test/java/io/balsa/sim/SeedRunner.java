@@ -81,10 +81,6 @@ final class SeedRunner {
         result.counts().forEach((what, times) -> counts.merge(what, times, Long::sum));
     }
 
-    synchronized long done() {
-        return done;
-    }
-
     /** Returns the event counts, summed over all seeds that have passed. */
     synchronized Map<String, Long> counts() {
         return new TreeMap<>(counts);

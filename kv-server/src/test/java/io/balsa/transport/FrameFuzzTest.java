@@ -19,8 +19,8 @@ final class FrameFuzzTest implements FuzzTest {
     @Override
     public List<byte[]> examples() {
         List<byte[]> examples = new ArrayList<>();
-        Hello hello =
-                new Hello(new NodeId(1), new NodeId(2), "home", "d-1", "h:1", "http://h:2", "d-2", 5, true, 3, "no");
+        Hello hello = new Hello(
+                new NodeId(1), new NodeId(2), "home", "d-1", "h:1", "http://h:2", "d-2", 5, true, 3, "no", "");
         examples.add(content(hello(hello)));
         RandomMessages messages = new RandomMessages(new SplittableRandom(1));
         for (int kind = 0; kind < RandomMessages.KINDS; kind++) {

@@ -58,7 +58,7 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(double_.awaitClose()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
-        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, ""));
+        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, "", ""));
         assertThat(lost.readHello().rejection()).startsWith("n2 expected n3 at this address but found n1");
         assertThat(lost.awaitClose()).isTrue();
 

@@ -190,7 +190,7 @@ abstract class TransportFixture {
     }
 
     Hello helloToFirst(NodeId from) {
-        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, 1, "");
+        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, 1, "", "");
     }
 
     static List<Long> terms(Queue<Envelope> received, NodeId from) {

@@ -35,10 +35,6 @@ final class RawHttpResponse {
         return bytes;
     }
 
-    boolean isEmpty() {
-        return bytes.size() == 0;
-    }
-
     /** Returns whether the response is complete. Throws {@link IllegalStateException} if it has no length. */
     boolean isComplete() {
         if (headEnd == UNKNOWN && !readHead()) {

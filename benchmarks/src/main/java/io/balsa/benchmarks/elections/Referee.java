@@ -116,10 +116,6 @@ final class Referee {
         return obeyed;
     }
 
-    boolean leads(int node) {
-        return leads[node];
-    }
-
     /** Returns how long the cluster has been healthy, or 0 if it is not. */
     long wellForMicros() {
         return isWell() ? scheduler.nowMicros() - wellSinceMicros : 0;

@@ -54,10 +54,6 @@ public final class Endpoints {
     /** The presumed leader, or null. Also read without the lock. */
     private volatile @Nullable Endpoint leader;
 
-    public Endpoints(List<Endpoint> configured) {
-        this(configured, true, System::nanoTime);
-    }
-
     public Endpoints(List<Endpoint> configured, boolean learns, LongSupplier nanoTime) {
         this.known = new ArrayList<>(configured.stream().distinct().toList());
         this.configured = known.size();
