@@ -1,7 +1,6 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.FailOvers.Fault;
-import io.balsa.benchmarks.MeasuredSystem.Tool;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.BalsaServers.Feature;
 import io.balsa.benchmarks.cluster.EtcdServers;
@@ -49,12 +48,8 @@ public final class Compare implements Callable<Integer> {
             names = "--systems",
             split = ",",
             defaultValue = "balsa,etcd,zookeeper,kafka,redis,mongodb",
-            description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-http, etcd-http:"
-                    + " plain HTTP/1.1; balsa-wrk, etcd-wrk, etcd-h2load-apart: puts from C load generators;"
-                    + " balsa-pipelined, etcd-pipelined, etcd-h2load: the same, with several requests in"
-                    + " flight per connection; balsa-tls, etcd-tls: Java clients with TLS; balsa-other: see"
-                    + " --other-balsa-jar; balsa-history: with history on; balsa-etcd: etcd's Java client on Balsa's"
-                    + " etcd port; balsa-etcd-h2load: h2load on that port; balsa-other-etcd: balsa-etcd with the other jar;"
+            description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
+                    + " plain HTTP/1.1; balsa-other: see --other-balsa-jar; balsa-history: with history on;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
                     + " the kubernetes workloads;"
                     + " balsa-follower: writes forwarded by one follower; redis-alone:"
@@ -271,7 +266,7 @@ public final class Compare implements Callable<Integer> {
         FailOvers failoverRuns = new FailOvers(settings, results, console);
         Growth growing = new Growth(settings, loads, console);
         for (MeasuredSystem system : systems) {
-            if (system.tool() == null) {
+            if (!system.usesWrk()) {
                 guarded(results, system.name() + ", fail-over", () -> breakLeaders(system, failoverRuns));
                 report.write(out);
                 if (!growth.isEmpty() && !system.failOverOnly()) {
@@ -358,9 +353,8 @@ public final class Compare implements Callable<Integer> {
     }
 
     private static @Nullable String missing(MeasuredSystem system) {
-        Tool tool = system.tool();
-        if (tool != null && !Shell.has(tool.command)) {
-            return tool.command + " is not installed: apt-get install " + tool.debianPackage;
+        if (system.usesWrk() && !Shell.has("wrk")) {
+            return "wrk is not installed: apt-get install wrk";
         }
         return system.servers().missing();
     }
@@ -370,66 +364,29 @@ public final class Compare implements Callable<Integer> {
         ServerKind etcd = new EtcdServers(etcdQuotaBytes);
         ServerKind zooKeeper = new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap);
         return switch (name) {
-            case "balsa" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, null);
-            case "balsa-tls" ->
-                new MeasuredSystem(
-                        name,
-                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.TLS),
-                        DriverKind.BALSA_CLIENT_TLS,
-                        null);
+            case "balsa" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT);
             case "balsa-history" ->
                 new MeasuredSystem(
-                        name,
-                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.HISTORY),
-                        DriverKind.BALSA_CLIENT,
-                        null);
-            case "balsa-etcd" ->
-                new MeasuredSystem(
-                        name,
-                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
-                        DriverKind.JETCD_ON_BALSA,
-                        null);
-            case "balsa-etcd-h2load" ->
-                new MeasuredSystem(
-                        name,
-                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
-                        DriverKind.JETCD_ON_BALSA,
-                        Tool.H2LOAD);
+                        name, balsa(name, balsaJar, balsaJavaOptions).with(Feature.HISTORY), DriverKind.BALSA_CLIENT);
             case "balsa-etcd-light" ->
                 new MeasuredSystem(
                         name,
                         balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
-                        DriverKind.LIGHT_GRPC_ON_BALSA,
-                        null);
+                        DriverKind.LIGHT_GRPC_ON_BALSA);
             case "balsa-other-etcd-light" ->
-                new MeasuredSystem(
-                        name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA, null);
-            case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, null);
-            case "balsa-other-etcd" ->
-                new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.JETCD_ON_BALSA, null);
+                new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA);
+            case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT);
             case "balsa-follower" ->
-                new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER, null);
-            case "balsa-http" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, null);
-            case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, Tool.WRK);
-            case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, null);
-            case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC, null);
-            case "etcd-tls" ->
-                new MeasuredSystem(
-                        name,
-                        new EtcdServers(etcdQuotaBytes).encrypted(balsa(name, balsaJar, balsaJavaOptions)),
-                        DriverKind.JETCD_TLS,
-                        null);
-            case "etcd-http" -> new MeasuredSystem(name, etcd, DriverKind.ETCD_HTTP, null);
-            case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.ETCD_HTTP, Tool.WRK);
-            case "balsa-pipelined" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, Tool.WRK_PIPELINED);
-            case "etcd-pipelined" -> new MeasuredSystem(name, etcd, DriverKind.ETCD_HTTP, Tool.WRK_PIPELINED);
-            case "etcd-h2load" -> new MeasuredSystem(name, etcd, DriverKind.ETCD_HTTP, Tool.H2LOAD);
-            case "etcd-h2load-apart" -> new MeasuredSystem(name, etcd, DriverKind.ETCD_HTTP, Tool.H2LOAD_APART);
-            case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER_ASYNC, null);
-            case "kafka" -> new MeasuredSystem(name, new KafkaServers(kafkaJars, java), DriverKind.KAFKA_ADMIN, null);
-            case "redis" -> new MeasuredSystem(name, new RedisServers(), DriverKind.JEDIS, null);
-            case "redis-alone" -> new MeasuredSystem(name, new StandaloneRedis(), DriverKind.LETTUCE, null);
-            case "mongodb" -> new MeasuredSystem(name, new MongoServers(), DriverKind.MONGODB_SYNC, null);
+                new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
+            case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true);
+            case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD);
+            case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC);
+            case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true);
+            case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER_ASYNC);
+            case "kafka" -> new MeasuredSystem(name, new KafkaServers(kafkaJars, java), DriverKind.KAFKA_ADMIN);
+            case "redis" -> new MeasuredSystem(name, new RedisServers(), DriverKind.JEDIS);
+            case "redis-alone" -> new MeasuredSystem(name, new StandaloneRedis(), DriverKind.LETTUCE);
+            case "mongodb" -> new MeasuredSystem(name, new MongoServers(), DriverKind.MONGODB_SYNC);
             default -> throw new IllegalArgumentException("unknown system " + name + "; see --help");
         };
     }

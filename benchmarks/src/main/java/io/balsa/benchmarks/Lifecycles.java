@@ -87,7 +87,7 @@ final class Lifecycles {
         return switch (system.driver()) {
             case BALSA_CLIENT -> BalsaStoreClient::new;
             case JETCD, LIGHT_GRPC -> EtcdStoreClient.at(Address::clientUrl);
-            case JETCD_ON_BALSA, LIGHT_GRPC_ON_BALSA -> EtcdStoreClient.at(BalsaServers::etcdUrl);
+            case LIGHT_GRPC_ON_BALSA -> EtcdStoreClient.at(BalsaServers::etcdUrl);
             case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::new;
             default -> throw new IOException("its client does not support this measurement");
         };

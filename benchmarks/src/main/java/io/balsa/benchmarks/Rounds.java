@@ -193,18 +193,17 @@ final class Rounds {
         int valueBytes = workload.valueBytesOr(settings.valueBytes());
         Probe probe = new Probe(cluster);
         LoadResult result;
-        if (system.tool() != null) {
-            if (!ForeignTool.supports(system.tool(), workload) || rate > 0) {
+        if (system.usesWrk()) {
+            if (!workload.name().equals("put") || rate > 0) {
                 return false;
             }
-            ForeignTool tool = new ForeignTool(
-                    system.tool(),
+            Wrk wrk = new Wrk(
                     system.servers().name(),
                     cluster.addresses().get(cluster.awaitLeader()),
                     load,
                     valueBytes,
                     cluster.directory());
-            result = tool.run(probe);
+            result = wrk.run(probe);
         } else {
             Route route = workload.servedByAny()
                     ? Route.toAll(cluster.addresses())

@@ -34,6 +34,8 @@ final class RoundsTest {
     private static final Duration SETTLE = Duration.ofMillis(1_500);
     private static final Duration WARM_UP = Duration.ofMillis(100);
     private static final Duration MEASURED = Duration.ofMillis(200);
+    private static final String ENTRY = """
+            {"key":"k","value":"v","encoding":"utf8","version":1,"createRevision":1,"modRevision":1}""";
 
     @TempDir
     Path work;
@@ -41,7 +43,7 @@ final class RoundsTest {
     private final List<HttpServer> servers = new ArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** When the first operation of each path came. */
+    /** When the first request for a key arrived, by HTTP method. */
     private final Map<String, Long> firstNanos = new ConcurrentHashMap<>();
 
     /** A process that does nothing, beside a server of this one. */
@@ -70,9 +72,11 @@ final class RoundsTest {
         public List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException {
             HttpServer created = HttpServer.create(self.client(), 0);
             created.createContext("/", exchange -> {
-                firstNanos.putIfAbsent(exchange.getRequestURI().getPath(), System.nanoTime());
+                if (exchange.getRequestURI().getPath().startsWith("/v1/kv/")) {
+                    firstNanos.putIfAbsent(exchange.getRequestMethod(), System.nanoTime());
+                }
                 exchange.getRequestBody().readAllBytes();
-                byte[] body = "{}".getBytes(StandardCharsets.US_ASCII);
+                byte[] body = ENTRY.getBytes(StandardCharsets.US_ASCII);
                 exchange.sendResponseHeaders(200, body.length);
                 exchange.getResponseBody().write(body);
                 exchange.close();
@@ -101,14 +105,14 @@ final class RoundsTest {
     private Settings settings(List<Workload> workloads, int rounds, Duration settle, String... systems) {
         return new Settings(
                 Stream.of(systems)
-                        .map(name -> new MeasuredSystem(name, new Idle(), DriverKind.ETCD_HTTP, null))
+                        .map(name -> new MeasuredSystem(name, new Idle(), DriverKind.BALSA_CLIENT))
                         .toList(),
                 workloads,
                 List.of(1),
                 List.of(),
                 false,
                 16,
-                10,
+                1,
                 List.of(1),
                 settle,
                 WARM_UP,
@@ -129,17 +133,16 @@ final class RoundsTest {
                 .map(String::strip);
     }
 
-    /** With lease-get, which etcd's gateway has not: what does not run cannot settle anything. */
     @Test
     void onlyTheFirstSupportedWorkloadGetsASettlingPeriod() throws IOException, InterruptedException {
-        List<Workload> workloads = List.of(Workload.named("lease-get"), Workload.named("put"), Workload.named("get"));
+        List<Workload> workloads = List.of(Workload.named("kubernetes"), Workload.named("put"), Workload.named("get"));
         Results results = new Results();
         rounds(settings(workloads, 1, SETTLE, "idle"), results).run(() -> {});
         long end = System.nanoTime();
         assertThat(results.runs()).extracting(Run::workload).containsExactly("put", "get");
-        assertThat(results.notes()).containsExactly("idle does not support the workload lease-get");
-        long put = firstNanos.getOrDefault("/v3/kv/put", end);
-        long get = firstNanos.getOrDefault("/v3/kv/range", end);
+        assertThat(results.notes()).containsExactly("idle does not support the workload kubernetes");
+        long put = firstNanos.getOrDefault("PUT", end);
+        long get = firstNanos.getOrDefault("GET", end);
         Duration oneLoad = WARM_UP.plus(MEASURED);
         assertThat(Duration.ofNanos(get - put)).isGreaterThan(SETTLE.plus(oneLoad));
         assertThat(Duration.ofNanos(end - get)).isGreaterThanOrEqualTo(oneLoad);

@@ -27,8 +27,6 @@ public final class BalsaServers implements ServerKind {
 
     /** Features that are off by default. */
     public enum Feature {
-        /** TLS on both ports. Status requests may still use plain text. */
-        TLS,
         /** History with its default limits. */
         HISTORY,
         /** The etcd port, at {@link #etcdUrl}. It turns history on. */
@@ -119,9 +117,6 @@ public final class BalsaServers implements ServerKind {
         command.add("--peers");
         command.add(all.stream().map(peer -> peer.id() + "=" + raft(peer)).collect(Collectors.joining(",")));
         command.addAll(extra(tuning));
-        if (features.contains(Feature.TLS)) {
-            command.addAll(encryption(self, all));
-        }
         if (features.contains(Feature.ETCD_PORT)) {
             command.add("--etcd-port=" + self.electionPort());
         }
@@ -133,22 +128,6 @@ public final class BalsaServers implements ServerKind {
         return !features.contains(Feature.HISTORY)
                 || !Http.put(all.get(0).clientUrl() + "/v1/history", "{\"enabled\":true}")
                         .isEmpty();
-    }
-
-    Certificates certificates() {
-        return new Certificates(List.of(java, "-jar", jar.toString()));
-    }
-
-    private List<String> encryption(Address self, List<Address> all) {
-        certificates().issue(all, Address.HOST);
-        return List.of(
-                "--tls-cert",
-                Certificates.certificate(self),
-                "--tls-key",
-                Certificates.key(self),
-                "--tls-ca",
-                Certificates.authority(self).toString(),
-                "--tls-optional");
     }
 
     private static String raft(Address member) {

@@ -15,29 +15,11 @@ public final class EtcdServers implements ServerKind {
     private static final String FIRST_WRITE = "{\"key\":\"Zmlyc3Q=\",\"value\":\"MQ==\"}";
     private static final List<String> TIGHT = List.of("--heartbeat-interval=50", "--election-timeout=250");
 
-    /** The address on which servers offer TLS. The same port on the usual address stays plain, for status requests. */
-    private static final String ENCRYPTED_HOST = "127.0.0.2";
-
     private final long quotaBytes;
-    private final @Nullable Certificates certificates;
 
     /** Configures the database quota. 0 selects etcd's default of 2 GB, which is too small for millions of keys. */
     public EtcdServers(long quotaBytes) {
-        this(quotaBytes, null);
-    }
-
-    private EtcdServers(long quotaBytes, @Nullable Certificates certificates) {
         this.quotaBytes = quotaBytes;
-        this.certificates = certificates;
-    }
-
-    /** Returns a copy that uses TLS for clients and peers, with certificates issued by {@code balsa}. */
-    public EtcdServers encrypted(BalsaServers balsa) {
-        return new EtcdServers(quotaBytes, balsa.certificates());
-    }
-
-    public static String encryptedUrl(Address member) {
-        return "https://" + ENCRYPTED_HOST + ":" + member.client().getPort();
     }
 
     @Override
@@ -78,7 +60,7 @@ public final class EtcdServers implements ServerKind {
                 "etcd",
                 "--name=" + self.id(),
                 "--data-dir=" + self.directory().resolve("data"),
-                "--listen-client-urls=" + self.clientUrl() + (certificates == null ? "" : "," + encryptedUrl(self)),
+                "--listen-client-urls=" + self.clientUrl(),
                 "--advertise-client-urls=" + self.clientUrl(),
                 "--listen-peer-urls=" + peerUrl(self),
                 "--initial-advertise-peer-urls=" + peerUrl(all.get(self.number() - 1)),
@@ -87,25 +69,11 @@ public final class EtcdServers implements ServerKind {
                 "--initial-cluster-token=" + all.get(0).peerPort(),
                 "--logger=zap"));
         command.addAll(extra(tuning));
-        if (certificates != null) {
-            certificates.issue(all, Address.HOST + "," + ENCRYPTED_HOST);
-            command.addAll(encryption(self));
-        }
         return command;
     }
 
-    private static List<String> encryption(Address self) {
-        return List.of(
-                "--cert-file=" + Certificates.certificate(self),
-                "--key-file=" + Certificates.key(self),
-                "--peer-cert-file=" + Certificates.certificate(self),
-                "--peer-key-file=" + Certificates.key(self),
-                "--peer-trusted-ca-file=" + Certificates.authority(self),
-                "--peer-client-cert-auth");
-    }
-
-    private String peerUrl(Address member) {
-        return (certificates == null ? "http://" : "https://") + Address.HOST + ":" + member.peerPort();
+    private static String peerUrl(Address member) {
+        return "http://" + Address.HOST + ":" + member.peerPort();
     }
 
     @Override

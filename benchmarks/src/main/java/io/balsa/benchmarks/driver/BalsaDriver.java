@@ -15,9 +15,7 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.PutResult;
 import io.balsa.client.Txn;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,20 +31,9 @@ final class BalsaDriver implements Driver, Reader {
     private final Values values;
     private final AtomicLong hotRevision = new AtomicLong();
 
-    /**
-     * Creates the client. Callbacks only start the next operation and never block, so its event loop may run them.
-     *
-     * @param endpoints URLs such as {@code http://127.0.0.1:8081}
-     * @param authority the CA certificate for https endpoints, or null
-     */
-    BalsaDriver(List<String> endpoints, @Nullable Path authority, Duration deadline, Values values) {
-        this(BalsaClient.builder().endpoints(endpoints), authority, deadline, values);
-    }
-
-    BalsaDriver(ClientBuilder routed, @Nullable Path authority, Duration deadline, Values values) {
-        ClientBuilder builder = routed.deadline(deadline).callbackExecutor(Runnable::run);
-        this.client =
-                authority == null ? builder.build() : builder.trust(authority).build();
+    /** Creates the client. Callbacks only start the next operation and never block, so its event loop may run them. */
+    BalsaDriver(ClientBuilder routed, Duration deadline, Values values) {
+        this.client = routed.deadline(deadline).callbackExecutor(Runnable::run).build();
         this.values = values;
     }
 

@@ -2,15 +2,12 @@ package io.balsa.benchmarks.driver;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaServers;
-import io.balsa.benchmarks.cluster.Certificates;
-import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.grpc.LightEtcdDriver;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.client.BalsaClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -30,17 +27,6 @@ public enum DriverKind {
             return balsa(route, NOTHING);
         }
     },
-    BALSA_CLIENT_TLS {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return encryptedBalsa(route, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return encryptedBalsa(route, NOTHING);
-        }
-    },
     BALSA_FOLLOWER {
         @Override
         public Driver open(Route route, int clients, Values values) {
@@ -49,20 +35,8 @@ public enum DriverKind {
                             % route.all().size());
             return new BalsaDriver(
                     BalsaClient.builder().endpoints(follower.clientUrl()).discovery(false),
-                    null,
                     Duration.ofMillis(route.operationTimeoutMillis()),
                     values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return balsa(route, NOTHING);
-        }
-    },
-    BALSA_HTTP {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return http(new BalsaDialect(values), route, clients);
         }
 
         @Override
@@ -73,34 +47,12 @@ public enum DriverKind {
     JETCD {
         @Override
         public Driver open(Route route, int clients, Values values) {
-            return new EtcdDriver(urls(route.preferred()), null, values);
+            return new EtcdDriver(urls(route.preferred()), values);
         }
 
         @Override
         public Reader openReader(Route route) {
-            return new EtcdDriver(urls(route.preferred()), null, NOTHING);
-        }
-    },
-    JETCD_ON_BALSA {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return etcdOnBalsa(route, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return etcdOnBalsa(route, NOTHING);
-        }
-    },
-    JETCD_TLS {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return encryptedEtcd(route, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return encryptedEtcd(route, NOTHING);
+            return new EtcdDriver(urls(route.preferred()), NOTHING);
         }
     },
     LIGHT_GRPC {
@@ -122,18 +74,8 @@ public enum DriverKind {
 
         @Override
         public Reader openReader(Route route) {
-            return etcdOnBalsa(route, NOTHING);
-        }
-    },
-    ETCD_HTTP {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return http(new EtcdGatewayDialect(values), route, clients);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return new EtcdDriver(urls(route.preferred()), null, NOTHING);
+            return new EtcdDriver(
+                    route.preferred().stream().map(BalsaServers::etcdUrl).toList(), NOTHING);
         }
     },
     ZOOKEEPER_ASYNC {
@@ -232,20 +174,10 @@ public enum DriverKind {
     }
 
     private static BalsaDriver balsa(Route route, Values values) {
-        return new BalsaDriver(urls(route.all()), null, Duration.ofMillis(route.operationTimeoutMillis()), values);
-    }
-
-    private static BalsaDriver encryptedBalsa(Route route, Values values) {
-        List<String> urls = route.all().stream()
-                .map(server -> "https://" + server.clientHostAndPort())
-                .toList();
-        Path authority = Certificates.authority(route.all().get(0));
-        return new BalsaDriver(urls, authority, Duration.ofMillis(route.operationTimeoutMillis()), values);
-    }
-
-    private static EtcdDriver etcdOnBalsa(Route route, Values values) {
-        return new EtcdDriver(
-                route.preferred().stream().map(BalsaServers::etcdUrl).toList(), null, values);
+        return new BalsaDriver(
+                BalsaClient.builder().endpoints(urls(route.all())),
+                Duration.ofMillis(route.operationTimeoutMillis()),
+                values);
     }
 
     private static Driver light(Route route, InetSocketAddress server, Values values)
@@ -254,12 +186,6 @@ public enum DriverKind {
             throw new IOException("the light gRPC client does not reconnect, so it cannot measure failover");
         }
         return new LightEtcdDriver(server, values);
-    }
-
-    private static EtcdDriver encryptedEtcd(Route route, Values values) {
-        List<String> urls =
-                route.preferred().stream().map(EtcdServers::encryptedUrl).toList();
-        return new EtcdDriver(urls, Certificates.authority(route.all().get(0)), values);
     }
 
     private static ZooKeeperDriver zooKeeper(Route route, Values values) throws IOException, InterruptedException {
@@ -278,14 +204,6 @@ public enum DriverKind {
                 .map(HostAndPort::from)
                 .collect(Collectors.toSet());
         return new RedisDriver(sentinels, route.operationTimeoutMillis(), 2 * clients, values);
-    }
-
-    private static Driver http(HttpDialect dialect, Route route, int clients) {
-        return new HttpDriver(dialect, sockets(route.preferred()), sockets(route.all()), clients);
-    }
-
-    private static List<InetSocketAddress> sockets(List<Address> servers) {
-        return servers.stream().map(Address::client).toList();
     }
 
     private static List<String> urls(List<Address> servers) {

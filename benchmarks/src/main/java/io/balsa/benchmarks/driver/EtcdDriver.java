@@ -7,7 +7,6 @@ import io.balsa.benchmarks.load.Values;
 import io.balsa.cli.load.Completion;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
@@ -17,12 +16,9 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /** Drives etcd through jetcd's asynchronous API, with one client and one HTTP/2 connection per endpoint. */
 final class EtcdDriver implements Driver, Reader {
@@ -44,19 +40,12 @@ final class EtcdDriver implements Driver, Reader {
      * Creates the client, which connects on first use.
      *
      * @param endpoints URLs such as {@code http://127.0.0.1:2379}, used round-robin
-     * @param authority the PEM file of the servers' CA, or null for plain text
      */
-    EtcdDriver(List<String> endpoints, @Nullable Path authority, Values values) {
-        ClientBuilder builder =
-                Client.builder().endpoints(endpoints.toArray(String[]::new)).loadBalancerPolicy("round_robin");
-        if (authority != null) {
-            try {
-                builder.sslContext(context -> context.trustManager(authority.toFile()));
-            } catch (SSLException unusable) {
-                throw new IllegalStateException(unusable);
-            }
-        }
-        this.client = builder.build();
+    EtcdDriver(List<String> endpoints, Values values) {
+        this.client = Client.builder()
+                .endpoints(endpoints.toArray(String[]::new))
+                .loadBalancerPolicy("round_robin")
+                .build();
         this.kv = client.getKVClient();
         this.values = values;
     }
@@ -140,7 +129,7 @@ final class EtcdDriver implements Driver, Reader {
     }
 
     private static ByteSequence sequence(String ascii) {
-        return ByteSequence.from(Bytes.ascii(ascii));
+        return ByteSequence.from(ascii, StandardCharsets.US_ASCII);
     }
 
     @Override

@@ -24,10 +24,6 @@ public final class Values {
         }
     }
 
-    public int lengthBytes() {
-        return base.length;
-    }
-
     /** Sets an ASCII prefix for all later values, to distinguish them from earlier ones. It must fit in a value. */
     public void beginWith(String text) {
         if (text.length() > base.length) {
@@ -39,23 +35,13 @@ public final class Values {
     /** Returns a value in a new array. */
     public byte[] next() {
         byte[] value = base.clone();
-        refresh(value, 0);
-        return value;
-    }
-
-    /** Writes a value at {@code offset}. */
-    public void write(byte[] into, int offset) {
-        System.arraycopy(base, 0, into, offset, base.length);
-        refresh(into, offset);
-    }
-
-    private void refresh(byte[] value, int offset) {
         byte[] begin = beginning;
-        System.arraycopy(begin, 0, value, offset, begin.length);
+        System.arraycopy(begin, 0, value, 0, begin.length);
         long bits = ThreadLocalRandom.current().nextLong();
         for (int i = begin.length; i < Math.min(begin.length + FRESH, base.length); i++) {
-            value[offset + i] = (byte) ALPHABET.charAt((int) (bits & 63));
+            value[i] = (byte) ALPHABET.charAt((int) (bits & 63));
             bits >>>= 6;
         }
+        return value;
     }
 }
