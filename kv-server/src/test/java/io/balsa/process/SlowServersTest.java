@@ -12,6 +12,7 @@ import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.net.URI;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 final class SlowServersTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String[] TIMEOUTS = {"--election-ms", "2000-3000"};
+    private static final String ETCD_PUT = "{\"key\":\"a2V5\"}";
 
     private final KvHttp kv = new KvHttp();
 
@@ -88,6 +90,10 @@ final class SlowServersTest {
             ServerProcess hung = cluster.awaitLeader();
             ServerProcess other = cluster.othersThan(hung).get(0);
             URI etcd = etcdUrl(hung);
+            // The gateway's first request loads its classes, which can outlast a request's timeout on a busy machine.
+            await().atMost(LONG)
+                    .ignoreException(HttpTimeoutException.class)
+                    .until(() -> kv.post(etcd, "/v3/kv/put", ETCD_PUT).body().contains("revision"));
             for (ServerProcess server : cluster.othersThan(hung)) { // The client probes each member that it discovers.
                 await().atMost(LONG)
                         .until(() -> kv.read(server.http(), "/metrics").body().contains("\"/version\""));
@@ -104,7 +110,7 @@ final class SlowServersTest {
             assertThat(kv.isReady(hung.http())).isFalse();
             assertThat(kv.put(hung.http(), "key", "rejected")).isEqualTo(KvHttp.Outcome.NOT_APPLIED);
             assertThat(kv.read(hung.http(), "/v1/kv/key").body()).contains("this server is stuck");
-            assertThat(kv.post(etcd, "/v3/kv/put", "{\"key\":\"a2V5\"}").body()).contains("no leader");
+            assertThat(kv.post(etcd, "/v3/kv/put", ETCD_PUT).body()).contains("no leader");
             assertThat(ServerProcess.balsa(
                                     "status", List.of("--endpoints", hung.http().toString(), "--timeout", "60s"))
                             .output())
