@@ -40,6 +40,7 @@ public final class Manual {
             ```
 
             Continue with [Install and run](docs/operating/install.md). The commands below need a clone of the source repository.
+            To try the Java examples without one, use `java -cp lib/balsa.jar Hello.java`.
 
             """;
 
