@@ -109,7 +109,7 @@ final class Repair {
                 process.terminate();
                 LocalNode.Run run = balsa("shrink", "--data-dir=" + server.data);
                 assertThat(run.exit()).as(run.output()).isZero();
-            } else if (!advice.startsWith("Start the server") || process.isAlive()) {
+            } else if (!finding.text("name").equals("member-down") || process.isAlive()) {
                 return false;
             } else {
                 assertThat(process.awaitExit())
