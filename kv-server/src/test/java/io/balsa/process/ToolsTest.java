@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
+import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Signals;
 import io.balsa.tools.faults.PlantedBug;
@@ -152,7 +153,8 @@ final class ToolsTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        await().until(() -> client.count(ListQuery.prefix("balsa-bench/")).keys() > 100);
+        await().atMost(LocalNode.WAIT_MAX)
+                .until(() -> client.count(ListQuery.prefix("balsa-bench/")).keys() > 100);
         assertThat(Signals.send("INT", bench.pid())).isTrue();
         assertThat(bench.waitFor()).as(Files.readString(output)).isEqualTo(SIGINT);
         assertNothingIsLeft();
