@@ -123,12 +123,15 @@ final class LifecycleRun {
                 locks.put(begin, (light.seconds() - begin) * 1e3);
                 Thread.sleep(LOCK_PAUSE_MILLIS);
             } while (light.seconds() < seconds);
-            long calls = light.await(0, seconds).stream()
+            List<Sample> calls = light.await(0, seconds).stream()
                     .filter(sample -> sample.series() != Sample.Series.CACHE)
-                    .count();
+                    .toList();
             return new Lifecycle.Light(
                     seconds,
-                    (calls + locks.size()) / (double) seconds,
+                    (calls.size() + locks.size()) / (double) seconds,
+                    calls.stream()
+                            .filter(call -> call.outcome() != Sample.Outcome.OK)
+                            .count(),
                     medians(light, locks, 0, Math.min(seconds, Lifecycle.Light.EARLY_SECONDS)),
                     medians(light, locks, Math.min(seconds, Lifecycle.Light.RUNNING_SECOND), seconds));
         }

@@ -36,11 +36,11 @@ final class Wrk implements LoadGenerator {
 
     @Override
     public LoadResult run(Window window) throws IOException {
-        execute(load.warmUp());
+        LoadResult warmUp = result(execute(load.warmUp()));
         window.begins();
         String output = execute(load.measured());
         window.ends();
-        return result(output);
+        return result(output).plusFailures(warmUp.failures());
     }
 
     private String execute(Duration duration) throws IOException {

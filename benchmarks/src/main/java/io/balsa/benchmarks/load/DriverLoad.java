@@ -45,24 +45,30 @@ public final class DriverLoad implements LoadGenerator, LoadEngine.Operations {
 
     LoadResult run(Window window, Interval measured) throws InterruptedException {
         LoadEngine engine = startEngine();
+        Tally.Summary warmUp;
+        Tally.Summary summary;
+        long nanos;
         try {
             Thread.sleep(load.warmUp().toMillis());
             window.begins();
             long begin = System.nanoTime();
-            tally.endInterval();
+            warmUp = tally.endInterval();
             measured.awaitEnd();
-            long nanos = System.nanoTime() - begin;
-            Tally.Summary summary = tally.endInterval();
+            nanos = System.nanoTime() - begin;
+            summary = tally.endInterval();
             window.ends();
-            long paceNanos =
-                    nanos * load.clients() / Math.max(1, summary.latencies().getTotalCount());
-            Latencies latencies = perSecond > 0
-                    ? Latencies.ofOpenLoop(summary.latencies())
-                    : Latencies.ofClosedLoop(summary.latencies(), paceNanos);
-            return new LoadResult(nanos / 1e9, summary.done(), summary.conflicts(), summary.failures(), latencies);
         } finally {
-            engine.stop(DRAIN);
+            // An operation that hangs must reach its timeout, even if the run was shorter than that.
+            engine.stop(load.operationTimeout().plus(DRAIN));
         }
+        long paceNanos =
+                nanos * load.clients() / Math.max(1, summary.latencies().getTotalCount());
+        Latencies latencies = perSecond > 0
+                ? Latencies.ofOpenLoop(summary.latencies())
+                : Latencies.ofClosedLoop(summary.latencies(), paceNanos);
+        return new LoadResult(nanos / 1e9, summary.done(), summary.conflicts(), summary.failures(), latencies)
+                .plusFailures(warmUp.failures())
+                .plusFailures(tally.endInterval().failures());
     }
 
     /** Runs the load until the caller stops the returned engine. */

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.load;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -8,11 +9,17 @@ import java.util.Map;
  * @param seconds the duration of the recording
  * @param done the number of successful operations
  * @param conflicts the number of operations whose condition did not hold
- * @param failures the number of failed operations, by reason
+ * @param failures the number of failed operations by reason, including those before and after the recording
  */
 public record LoadResult(double seconds, long done, long conflicts, Map<String, Long> failures, Latencies latencies) {
     public LoadResult {
         failures = Map.copyOf(failures);
+    }
+
+    public LoadResult plusFailures(Map<String, Long> more) {
+        Map<String, Long> sum = new HashMap<>(failures);
+        more.forEach((reason, count) -> sum.merge(reason, count, Long::sum));
+        return new LoadResult(seconds, done, conflicts, sum, latencies);
     }
 
     public double donePerSecond() {

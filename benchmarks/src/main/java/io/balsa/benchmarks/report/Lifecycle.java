@@ -5,6 +5,10 @@ import java.util.List;
 /** The measurements of one cluster from its start, through a light load and a burst, to a burst on a new leader. */
 public record Lifecycle(
         String system, String workload, int round, double startSeconds, Light light, Burst first, Burst afterFailover) {
+    long failed() {
+        return light.failed() + first.failed() + afterFailover.failed();
+    }
+
     /**
      * The results of the light load.
      *
@@ -12,7 +16,7 @@ public record Lifecycle(
      * @param early the latencies in the first {@link #EARLY_SECONDS}
      * @param running the latencies from {@link #RUNNING_SECOND} on, which are NaN if the load had ended by then
      */
-    public record Light(int seconds, double perSecond, Medians early, Medians running) {
+    public record Light(int seconds, double perSecond, long failed, Medians early, Medians running) {
         public static final int EARLY_SECONDS = 20;
         public static final int RUNNING_SECOND = 60;
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ final class LifecycleReport {
                     "after " + Lifecycle.Light.RUNNING_SECOND,
                     run -> run.light().running());
         }
+        failureRow(table, "Light load", run -> run.light().failed());
         burstRows(table, "Burst", Lifecycle::first);
         burstRows(table, "Burst after failover", Lifecycle::afterFailover);
         return table;
@@ -63,7 +65,7 @@ final class LifecycleReport {
                         table,
                         name + ": ops/s from " + second + " s",
                         run -> burst.apply(run).perSecondFrom(second)));
-        row(table, name + ": failed", run -> burst.apply(run).failed());
+        failureRow(table, name, run -> burst.apply(run).failed());
         row(
                 table,
                 name + ": compilation, % of CPU",
@@ -72,6 +74,10 @@ final class LifecycleReport {
 
     private void row(Markdown table, String name, ToDoubleFunction<Lifecycle> figure) {
         table.row(cells(name, bySystem.values().stream().map(runs -> Markdown.spread(spread(runs, figure)))));
+    }
+
+    private void failureRow(Markdown table, String phase, ToLongFunction<Lifecycle> failed) {
+        table.row(cells(phase + ": failed", bySystem.values().stream().map(runs -> Failures.sum(runs, failed))));
     }
 
     private static String[] cells(String first, Stream<String> others) {

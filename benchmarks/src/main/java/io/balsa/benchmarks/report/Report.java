@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -58,10 +59,23 @@ public final class Report {
             results.notes().forEach(note -> text.append("- ").append(note).append('\n'));
         }
         for (String workload : workloads()) {
-            section(text, "Workload: " + workload, workload(workload));
+            section(
+                    text,
+                    "Workload: " + workload,
+                    failures(run -> run.workload().equals(workload) && run.offeredPerSecond() == 0),
+                    workload(workload));
         }
-        lifecycles().forEach((name, runs) -> section(text, "Workload: " + name, new LifecycleReport(runs).table()));
-        section(text, "Latency at a fixed rate, measured from each operation's scheduled start", openLoop());
+        lifecycles()
+                .forEach((name, runs) -> section(
+                        text,
+                        "Workload: " + name,
+                        Failures.summary(runs, Lifecycle::system, Lifecycle::failed),
+                        new LifecycleReport(runs).table()));
+        section(
+                text,
+                "Latency at a fixed rate, measured from each operation's scheduled start",
+                failures(run -> run.offeredPerSecond() > 0),
+                openLoop());
         section(text, "Round trips per call, with simulated delay between the servers", roundTrips());
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
@@ -75,9 +89,24 @@ public final class Report {
     }
 
     private static void section(StringBuilder text, String title, Markdown table) {
+        section(text, title, "", table);
+    }
+
+    private static void section(StringBuilder text, String title, String introduction, Markdown table) {
         if (!table.isEmpty()) {
-            text.append("\n## ").append(title).append("\n\n").append(table);
+            text.append("\n## ")
+                    .append(title)
+                    .append("\n\n")
+                    .append(introduction)
+                    .append(table);
         }
+    }
+
+    private String failures(Predicate<Run> isInTable) {
+        return Failures.summary(
+                results.runs().stream().filter(isInTable).toList(),
+                Run::system,
+                run -> run.result().failed());
     }
 
     private Map<String, List<Lifecycle>> lifecycles() {
@@ -107,6 +136,7 @@ public final class Report {
                 "p99 ms",
                 "p99.9 ms",
                 "raw p99 ms",
+                "max ms",
                 "server CPU s/10k",
                 "generator CPU s/10k",
                 "anonymous MiB",
@@ -124,11 +154,12 @@ public final class Report {
                         median(
                                 rounds,
                                 run -> run.result().conflicts() / run.result().seconds()),
-                        median(rounds, run -> run.result().failed()),
+                        Failures.sum(rounds, run -> run.result().failed()),
                         median(rounds, run -> run.result().latencies().p50()),
                         spread(rounds, run -> run.result().latencies().p99()),
                         median(rounds, run -> run.result().latencies().p999()),
                         median(rounds, run -> run.result().latencies().rawP99()),
+                        spread(rounds, run -> run.result().latencies().max()),
                         median(rounds, Run::serverCpuPer10k),
                         median(rounds, Run::generatorCpuPer10k),
                         median(rounds, run -> run.servers().anonymousBytes() / MIB),
@@ -149,7 +180,7 @@ public final class Report {
                         of.workload(),
                         Markdown.number(of.offeredPerSecond()),
                         spread(rounds, run -> run.result().donePerSecond()),
-                        median(rounds, run -> run.result().failed()),
+                        Failures.sum(rounds, run -> run.result().failed()),
                         median(rounds, run -> run.result().latencies().p50()),
                         spread(rounds, run -> run.result().latencies().p99()),
                         median(rounds, run -> run.result().latencies().p999()),

@@ -144,4 +144,29 @@ final class DriverLoadTest {
         assertThat(driver.most.get()).isEqualTo(1);
         assertThat(result.latencies().p50()).isGreaterThan(100);
     }
+
+    @Test
+    void failuresBeforeAndAfterTheMeasuredIntervalCount() throws InterruptedException {
+        Driver refusingThenSilent = new Driver() {
+            private final AtomicInteger calls = new AtomicInteger();
+
+            @Override
+            public boolean supports(Kind kind) {
+                return true;
+            }
+
+            @Override
+            public void start(int client, Kind kind, long key, Completion completion) {
+                if (calls.incrementAndGet() == 1) {
+                    completion.failed("refused");
+                }
+            }
+
+            @Override
+            public void close() {}
+        };
+        LoadResult result = new DriverLoad(refusingThenSilent, load(2, Duration.ofMillis(300)), 0, Acks.IGNORED)
+                .run(Window.IGNORED, () -> {});
+        assertThat(result.failures()).containsOnlyKeys("refused", "no response within 300 ms");
+    }
 }

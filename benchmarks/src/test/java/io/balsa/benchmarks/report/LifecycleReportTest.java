@@ -33,7 +33,7 @@ class LifecycleReportTest {
 
     private static Lifecycle run(long rate, int seconds) {
         Lifecycle.Light light =
-                new Lifecycle.Light(seconds, 70, new Lifecycle.Medians(4, 5, 6), new Lifecycle.Medians(1, 2, 3));
+                new Lifecycle.Light(seconds, 70, 0, new Lifecycle.Medians(4, 5, 6), new Lifecycle.Medians(1, 2, 3));
         return new Lifecycle("balsa", "lifecycle", 1, 5, light, burst(rate, seconds), burst(2 * rate, seconds));
     }
 

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ReportTest {
     private static Run run(String system, int round, int clients, long done) {
-        LoadResult result = new LoadResult(2, done, 0, Map.of(), new Latencies(1, 2, 3, 4, 0.9, 1.9, 2.9));
+        return run(system, round, clients, done, 0, Map.of());
+    }
+
+    private static Run run(String system, int round, int clients, long done, double rate, Map<String, Long> failures) {
+        LoadResult result = new LoadResult(2, done, 0, failures, new Latencies(1, 2, 3, 4, 0.9, 1.9, 2.9));
         return new Run(
                 system,
                 round,
@@ -24,7 +28,7 @@ final class ReportTest {
                 3,
                 10_000,
                 256,
-                0,
+                rate,
                 result,
                 new Usage(1, 1 << 20, 3 << 20, 3_000_000),
                 new Usage(0.5, 0, 0, 0));
@@ -88,5 +92,30 @@ final class ReportTest {
         assertThat(Files.readString(directory.resolve("results/fail-over.csv")))
                 .contains("balsa,default,kill,1,80.000,120.000,9000,2");
         assertThat(directory.resolve("results/growth.svg")).doesNotExist();
+    }
+
+    @Test
+    void failuresOfAMinorityOfRoundsAreSummedInAndAboveEveryTable() {
+        Results results = new Results();
+        Lifecycle.Medians medians = new Lifecycle.Medians(1, 1, 1);
+        for (int round = 1; round <= 5; round++) {
+            long failed = round <= 2 ? round : 0;
+            results.add(run("balsa", round, 256, 20_000, 0, Map.of("timeout", failed)));
+            results.add(run("etcd", round, 256, 20_000));
+            results.add(run("balsa", round, 256, 1_000, 500, Map.of("timeout", 2 * failed)));
+            Lifecycle.Burst burst = new Lifecycle.Burst(List.of(1L), 10 * failed, 0);
+            results.add(new Lifecycle(
+                    "balsa", "lifecycle", round, 1, new Lifecycle.Light(1, 1, failed, medians, medians), burst, burst));
+        }
+        assertThat(new Report(results, "", List.of(), List.of()).markdown().replaceAll(" +", " "))
+                .containsSubsequence(
+                        "**Operations failed: 3 on balsa.** Failures are summed over all rounds",
+                        "| balsa | 256 | 3 | 10000 | 256 | 10,000 | 0.000 | 3 |",
+                        "| etcd | 256 | 3 | 10000 | 256 | 10,000 | 0.000 | 0 |",
+                        "**Operations failed: 63 on balsa.**",
+                        "| Light load: failed | 3 |",
+                        "| Burst: failed | 30 |",
+                        "**Operations failed: 6 on balsa.**",
+                        "| balsa | put | 500 | 500 | 6 |");
     }
 }
