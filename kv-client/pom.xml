@@ -301,14 +301,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-fd771f8f</id>
+            <id>api-of-971c0307</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/fd771f8f.jar</path>
+                  <path>${project.basedir}/src/released/971c0307.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -151,14 +151,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-fd771f8f</id>
+            <id>api-of-971c0307</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/fd771f8f.jar</path>
+                  <path>${project.basedir}/src/released/971c0307.jar</path>
                 </file>
               </oldVersion>
             </configuration>
