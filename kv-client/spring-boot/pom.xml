@@ -128,6 +128,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -191,7 +196,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
+          <!-- NestedTasksIT needs the common pool, which futures would not use on two cores. -->
+          <argLine>${balsa.jvmArgs} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
         <!-- The same jar and the same tests run with each major version, the older one in the slow tier. -->

@@ -16,6 +16,7 @@ import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
 import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
@@ -308,7 +309,7 @@ final class Calls implements AutoCloseable {
         Invocation<T> invocation = invocation(call, targets, sender, observed);
         CompletableFuture<T> result = run(invocation, observed, call, Receiver.THREAD);
         try {
-            return result.get(invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS, TimeUnit.NANOSECONDS);
+            return FutureWaits.get(result, invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS);
         } catch (ExecutionException failed) {
             throw inCallersThread(failed.getCause());
         } catch (TimeoutException timerIsBlocked) {
@@ -328,7 +329,7 @@ final class Calls implements AutoCloseable {
     /** Returns the result of a completed future, or throws its failure with the caller's stack. */
     static <T> T join(CompletableFuture<T> result) {
         try {
-            return result.join();
+            return FutureWaits.join(result);
         } catch (CompletionException failed) {
             throw inCallersThread(failed.getCause());
         }
@@ -343,7 +344,7 @@ final class Calls implements AutoCloseable {
         leases.lifecycle().check(name);
         CompletableFuture<T> result = operation.get();
         try {
-            return result.get();
+            return FutureWaits.get(result);
         } catch (ExecutionException failed) {
             throw inCallersThread(failed.getCause());
         } catch (InterruptedException interrupted) {

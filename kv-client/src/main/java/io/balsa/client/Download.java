@@ -9,6 +9,7 @@ import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -114,7 +115,7 @@ final class Download {
     private HttpTransport.Part read(HttpTransport.Stream stream) throws ExecutionException, InterruptedException {
         CompletableFuture<HttpTransport.Part> part = stream.read(READ_TIMEOUT);
         lifecycle.track(part, () -> part.completeExceptionally(Lifecycle.closed(operation.name())));
-        return part.get();
+        return FutureWaits.get(part);
     }
 
     /** Returns the next server to try, or null once all have failed and the deadline has passed. */

@@ -4,7 +4,7 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +62,8 @@ final class HealthMonitor implements AutoCloseable {
 
     /** Runs the probe, and returns why it failed, or null if it passed. */
     private @Nullable String probe() throws InterruptedException {
-        Future<Boolean> result = prober.submit(check.probe);
+        FutureTask<Boolean> result = new FutureTask<>(check.probe);
+        prober.execute(result);
         try {
             Boolean passed = result.get(check.timeout.toNanos(), TimeUnit.NANOSECONDS);
             return Objects.equals(passed, true) ? null : "it returned " + passed;

@@ -15,6 +15,7 @@ import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
 import java.io.IOException;
@@ -174,8 +175,8 @@ final class Invocation<T> {
 
     /** Completes the caller's future on this thread. The call must have ended. */
     void deliverNow() {
-        result.handle((value, error) -> error == null ? visible.complete(value) : visible.completeExceptionally(error))
-                .join();
+        FutureWaits.join(result.handle(
+                (value, error) -> error == null ? visible.complete(value) : visible.completeExceptionally(error)));
     }
 
     /** Runs a step from a timer or callback, and records any exception so that the supervisor fails the call. */

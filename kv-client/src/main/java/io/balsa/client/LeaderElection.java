@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -148,7 +149,7 @@ public final class LeaderElection implements AutoCloseable {
             acquisition = next;
         }
         try {
-            lead((HeldLock) next.get());
+            lead((HeldLock) FutureWaits.get(next));
         } catch (InterruptedException | CancellationException closedOrUnhealthy) {
             // The next iteration cancels the acquisition.
         } catch (ExecutionException failed) {

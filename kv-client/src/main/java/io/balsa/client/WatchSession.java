@@ -206,7 +206,7 @@ final class WatchSession implements Watch {
         if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
             hasStartingPoint = true;
             started.complete(true);
-            if (!started.join()) {
+            if (!started.getNow(true)) {
                 cursor.startedLate();
             }
         }

@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -70,7 +70,7 @@ final class Watches implements AutoCloseable {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         Watch watch = open(what, listener, () -> {}, started);
         try {
-            started.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+            FutureWaits.get(started, wait.toNanos());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             started.complete(false);

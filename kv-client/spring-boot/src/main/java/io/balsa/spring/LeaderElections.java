@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -290,7 +291,12 @@ public final class LeaderElections implements SmartLifecycle {
 
     @Override
     public void stop() {
-        leaveAll().join();
+        // In a ForkJoinPool, join() would run other tasks on this thread.
+        CompletableFuture<Void> left = leaveAll();
+        Phaser done = new Phaser(1);
+        var unused = left.whenComplete((result, failure) -> done.arrive());
+        done.awaitAdvance(0);
+        left.getNow(null); // Throws if it failed.
     }
 
     @Override

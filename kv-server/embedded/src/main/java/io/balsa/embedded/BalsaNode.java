@@ -3,6 +3,7 @@ package io.balsa.embedded;
 import io.balsa.client.BalsaClient;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +68,17 @@ public final class BalsaNode implements AutoCloseable {
         if (server.awaitReady()) {
             ready.complete(null);
         } else {
-            ready.completeExceptionally(stopped.join()
+            ready.completeExceptionally(awaitStopped()
                     .orElseGet(() -> new NodeFailedException(id + " was closed before it was ready", null)));
         }
+    }
+
+    private Optional<NodeFailedException> awaitStopped() {
+        // In a ForkJoinPool, join() would run other tasks on this thread.
+        Phaser done = new Phaser(1);
+        var unused = stopped.whenComplete((result, failure) -> done.arrive());
+        done.awaitAdvance(0);
+        return failure();
     }
 
     IsolatedServer server() {
@@ -161,7 +170,7 @@ public final class BalsaNode implements AutoCloseable {
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
-            var unused = stopped.join();
+            var unused = awaitStopped();
             return;
         }
         ShutdownLog.during(() -> {

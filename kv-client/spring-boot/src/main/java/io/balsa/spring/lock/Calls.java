@@ -6,6 +6,7 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
 
 /** Waits for calls that must also work on an interrupted thread, such as releasing a lock. */
@@ -46,7 +47,11 @@ final class Calls {
     /** Waits for a lock despite interrupts, and leaves the queue if the wait fails. */
     static Held awaitLock(CompletableFuture<Held> acquisition) {
         try {
-            return acquisition.join();
+            // In a ForkJoinPool, join() would run other tasks on this thread, and they would share its locks.
+            Phaser done = new Phaser(1);
+            var unused = acquisition.whenComplete((held, failure) -> done.arrive());
+            done.awaitAdvance(0);
+            return acquisition.getNow(null);
         } catch (CompletionException wrapped) {
             throw wrapped.getCause() instanceof BalsaException failure ? failure : wrapped;
         } catch (RuntimeException | Error waitFailed) {

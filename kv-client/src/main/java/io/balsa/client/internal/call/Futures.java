@@ -14,7 +14,7 @@ public final class Futures {
     /** Cancels a future. If it has already completed with a lease, closes that lease. */
     public static void discard(CompletableFuture<?> future) {
         future.cancel(false);
-        if (!future.isCompletedExceptionally() && future.join() instanceof Lease lease) {
+        if (!future.isCompletedExceptionally() && future.getNow(null) instanceof Lease lease) {
             lease.close();
         }
     }

@@ -7,13 +7,13 @@ import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.Tls;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.support.FutureWaits;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class SingleServerCalls implements AutoCloseable {
                 Endpoint.parse(url), new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY));
         exchange.start();
         try {
-            return exchange.reply().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return FutureWaits.get(exchange.reply(), timeout.toNanos());
         } catch (ExecutionException failed) {
             throw TransportException.of(failed.getCause());
         } finally {

@@ -1,7 +1,7 @@
 package io.balsa.client.internal.net;
 
 import io.balsa.client.internal.support.DaemonThreads;
-import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.support.FutureWaits;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Map;
@@ -61,8 +61,7 @@ public final class NettyTransport implements HttpTransport {
                     return new ClosingEventLoop(threads);
                 },
                 task -> threads.named("start").newThread(task).start());
-        new TimeLimit(TimeLimit.FOREVER).awaitUninterruptibly(created);
-        return created.join();
+        return FutureWaits.join(created);
     }
 
     @Override
