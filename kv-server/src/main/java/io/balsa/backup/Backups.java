@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens the state for a backup. */
 public interface Backups {
     /**
-     * Makes a checkpoint of everything applied so far start within 5 seconds. Does not block.
+     * Requests an early checkpoint of everything applied so far. Does not block.
      *
      * @return the index that the checkpoint will cover. Unlike the node's status, it is never behind a completed read
      */

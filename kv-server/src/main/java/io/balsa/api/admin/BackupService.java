@@ -7,8 +7,10 @@ import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
+import io.balsa.backup.BackupFrame;
 import io.balsa.backup.BackupHead;
 import io.balsa.backup.Backups;
+import io.balsa.backup.CheckpointWait;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.Problem;
@@ -20,11 +22,9 @@ import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.metrics.SnapshotMeters;
 import io.balsa.node.Consistency;
-import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +34,6 @@ import org.jspecify.annotations.Nullable;
  * server whose files were deleted: if no leader is left, it gives what it has, marked as a last resort.
  */
 public final class BackupService implements Service {
-    /** How long a backup waits for a checkpoint. A server with a healthy disk makes one within 5 s. */
-    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
-    private static final int POLL_MILLIS = 20;
-    private static final ByteBuffer END = ByteBuffer.allocate(Integer.BYTES);
-
     private final NodeGateway gateway;
     private final Responses responses;
     private final Backups backups;
@@ -64,7 +58,6 @@ public final class BackupService implements Service {
 
     private void begin(Exchange exchange, Routes routes) {
         exchange.delegate();
-        long deadline = System.nanoTime() + WAIT_NANOS_MAX;
         boolean isLastResort = responses.mayHoldLastCopy();
         // Check the permission again: authentication may have been turned on since the request was admitted.
         gateway.node(exchange)
@@ -78,21 +71,21 @@ public final class BackupService implements Service {
                             } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
                                 responses.denied(exchange, denied.authenticated());
                             } else {
-                                await(exchange, routes, backups.requestCheckpoint(), deadline, isLastResort);
+                                await(exchange, routes, isLastResort);
                             }
                         }));
     }
 
-    private void await(Exchange exchange, Routes routes, long index, long deadline, boolean isLastResort) {
-        NodeStatus status = responses.node.status();
-        if (status.state().snapshotIndex() >= index) {
-            exchange.runBlocking(
-                    () -> new Opened(backups.open()), opened -> send(exchange, opened.reading(), isLastResort));
-        } else if (System.nanoTime() - deadline > 0) {
-            exchange.response().send(Problems.notDurable());
-        } else {
-            routes.after(POLL_MILLIS, () -> await(exchange, routes, index, deadline, isLastResort));
-        }
+    private void await(Exchange exchange, Routes routes, boolean isLastResort) {
+        new CheckpointWait(backups, () -> responses.node.status().state().snapshotIndex(), routes::after)
+                .then(
+                        () -> open(exchange, isLastResort),
+                        () -> exchange.response().send(Problems.notDurable()));
+    }
+
+    private void open(Exchange exchange, boolean isLastResort) {
+        exchange.runBlocking(
+                () -> new Opened(backups.open()), opened -> send(exchange, opened.reading(), isLastResort));
     }
 
     /** Carries a nullable result from a worker thread. */
@@ -135,37 +128,33 @@ public final class BackupService implements Service {
             }
             if (!readInFlight) {
                 readInFlight = true;
-                exchange.runBlocking(this::read, chunk -> onChunk(stream, chunk));
+                exchange.runBlocking(this::read, frame -> onFrame(stream, frame.orElse(null)));
             }
         }
 
-        private Chunk read() {
+        /** Returns nothing if the backup was aborted. */
+        private Optional<BackupFrame> read() {
             try {
-                return new Chunk(reading.next(), false);
+                return Optional.of(BackupFrame.next(reading));
             } catch (IllegalStateException aborted) { // The store has logged the reason.
-                return new Chunk(null, true);
+                return Optional.empty();
             }
         }
 
-        private void onChunk(ResponseStream stream, Chunk read) {
-            ByteBuffer chunk = read.data();
+        private void onFrame(ResponseStream stream, @Nullable BackupFrame frame) {
             readInFlight = false;
             if (isClosed) {
                 reading.close();
-            } else if (read.isAborted()) {
+            } else if (frame == null) {
                 stream.abort();
-            } else if (chunk == null) {
-                stream.write(END.duplicate());
-                stream.end();
-                if (!isLastResort) {
-                    meters.backedUp(Instant.now());
-                }
             } else {
-                stream.write(ByteBuffer.allocate(Integer.BYTES)
-                        .putInt(chunk.remaining())
-                        .flip());
-                stream.write(chunk);
-                if (stream.isWritable()) {
+                frame.buffers().forEach(stream::write);
+                if (frame.isLast()) {
+                    stream.end();
+                    if (!isLastResort) {
+                        meters.backedUp(Instant.now());
+                    }
+                } else if (stream.isWritable()) {
                     proceed(stream);
                 }
             }
@@ -179,7 +168,4 @@ public final class BackupService implements Service {
             }
         }
     }
-
-    /** Carries a chunk from a worker thread; null marks the end. */
-    private record Chunk(@Nullable ByteBuffer data, boolean isAborted) {}
 }

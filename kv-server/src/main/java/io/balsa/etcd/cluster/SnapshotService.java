@@ -2,9 +2,11 @@ package io.balsa.etcd.cluster;
 
 import com.google.protobuf.ByteString;
 import io.balsa.admission.ResponseMemory;
+import io.balsa.backup.BackupFrame;
 import io.balsa.backup.BackupHead;
 import io.balsa.backup.BackupTrailer;
 import io.balsa.backup.Backups;
+import io.balsa.backup.CheckpointWait;
 import io.balsa.etcd.proto.SnapshotResponse;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;
@@ -19,17 +21,11 @@ import io.balsa.metrics.SnapshotMeters;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code Maintenance.Snapshot}: streams a Balsa backup that includes every write acknowledged before the call. */
 public final class SnapshotService implements Service {
-    /** The maximum wait for a checkpoint. With a healthy disk, one completes within 5 s. */
-    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
-    private static final int POLL_MILLIS = 20;
-
     /** Reserved in the response memory for a chunk and its copies. */
     private static final int RESERVED_BYTES = 1 << 20;
 
@@ -50,31 +46,33 @@ public final class SnapshotService implements Service {
 
     @Override
     public void register(Handlers handlers) {
-        handlers.unary(Methods.SNAPSHOT, (request, call) -> {
-            long deadline = System.nanoTime() + WAIT_NANOS_MAX;
-            // The permission check is a linearizable read.
-            node.require(
-                    call,
-                    Role.ClusterPermission.BACKUP,
-                    () -> awaitCheckpoint(call, backups.requestCheckpoint(), deadline));
+        // The permission check is a linearizable read.
+        handlers.unary(
+                Methods.SNAPSHOT,
+                (request, call) -> node.require(call, Role.ClusterPermission.BACKUP, () -> awaitCheckpoint(call)));
+    }
+
+    private void awaitCheckpoint(Call<SnapshotResponse> call) {
+        CheckpointWait wait =
+                new CheckpointWait(backups, () -> node.status().state().snapshotIndex(), (millis, poll) -> {
+                    if (call.isOpen()) {
+                        call.after(millis, poll);
+                    }
+                });
+        wait.then(() -> open(call), () -> {
+            throw unavailable("this server has not written a checkpoint for " + CheckpointWait.SECONDS_MAX
+                    + " s; check its disk");
         });
     }
 
-    private void awaitCheckpoint(Call<SnapshotResponse> call, long index, long deadline) {
-        if (!call.isOpen()) {
-            return;
-        }
-        if (node.status().state().snapshotIndex() >= index) {
+    private void open(Call<SnapshotResponse> call) {
+        if (call.isOpen()) {
             call.runBlocking(
                     () -> Optional.ofNullable(backups.open()),
                     opened -> start(
                             call,
                             opened.orElseThrow(
                                     () -> unavailable("another backup is already in progress on this server"))));
-        } else if (System.nanoTime() - deadline > 0) {
-            throw unavailable("this server has not written a checkpoint for 30 s; check its disk");
-        } else {
-            call.after(POLL_MILLIS, () -> awaitCheckpoint(call, index, deadline));
         }
     }
 
@@ -127,13 +125,15 @@ public final class SnapshotService implements Service {
 
         private Part read() {
             try {
-                ByteBuffer chunk = backup.next();
-                ByteString length =
-                        append(ByteBuffer.allocate(Integer.BYTES).putInt(0, chunk == null ? 0 : chunk.remaining()));
-                return new Part(
-                        length.concat(chunk == null ? ByteString.copyFrom(trailer.finish()) : append(chunk)),
-                        chunk == null,
-                        null);
+                BackupFrame frame = BackupFrame.next(backup);
+                ByteString bytes = ByteString.EMPTY;
+                for (ByteBuffer buffer : frame.buffers()) {
+                    bytes = bytes.concat(append(buffer));
+                }
+                if (frame.isLast()) {
+                    bytes = bytes.concat(ByteString.copyFrom(trailer.finish()));
+                }
+                return new Part(bytes, frame.isLast(), null);
             } catch (RuntimeException failure) {
                 return new Part(ByteString.EMPTY, true, failure);
             }

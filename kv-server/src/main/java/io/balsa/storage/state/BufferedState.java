@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ public final class BufferedState implements State, AutoCloseable {
     private long bufferedBytes;
 
     private volatile boolean mayUseBuffer;
-    private volatile boolean checkpointRequested;
+    private final AtomicLong requestedIndex = new AtomicLong();
     private volatile long lastApplied;
     private long flushedAtNanos;
     private long dirtySinceNanos;
@@ -272,10 +273,15 @@ public final class BufferedState implements State, AutoCloseable {
 
     private void checkpointIfDue(long now) {
         boolean due = hasTooManyChanges()
+                || (isCheckpointRequested() && now - flushedAtNanos >= CheckpointSchedule.REQUESTED_PAUSE_NANOS)
                 || (schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos) && !mayDefer(now));
         if (flush == null && ((dirty && due) || disk.wantsCheckpoint())) {
             var unused = startFlush(); // completeCheckpoint() retrieves the result later.
         }
+    }
+
+    private boolean isCheckpointRequested() {
+        return requestedIndex.get() > durableIndex();
     }
 
     private boolean hasTooManyChanges() {
@@ -284,18 +290,18 @@ public final class BufferedState implements State, AutoCloseable {
 
     private boolean mayDefer(long now) {
         return mayUseBuffer
-                && !checkpointRequested
+                && !isCheckpointRequested()
                 && deferral.allows(
                         active, changedBytes, now - dirtySinceNanos, now - bufferedAtNanos, schedule.factor());
     }
 
     /**
-     * Keeps the next checkpoint from being deferred, so that it starts within 5 seconds, and returns the last applied
-     * index. Thread-safe.
+     * Requests a checkpoint of everything applied so far, and returns the last applied index. It starts once the previous
+     * one is {@link CheckpointSchedule#REQUESTED_PAUSE_NANOS} old. Thread-safe.
      */
     public long requestCheckpoint() {
         long index = lastApplied;
-        checkpointRequested = true;
+        requestedIndex.accumulateAndGet(index, Math::max);
         return index;
     }
 
@@ -332,7 +338,6 @@ public final class BufferedState implements State, AutoCloseable {
         changedBytes = 0;
         extraRows = 0;
         bufferedBytes = 0;
-        checkpointRequested = false;
         schedule.checkpointStarted();
         dirty = false;
         flush = submit(table, lastApplied);

@@ -12,6 +12,9 @@ import java.util.random.RandomGenerator;
 final class CheckpointSchedule {
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    /** The minimum pause before a requested checkpoint, so that repeated backups cannot cause continuous ones. */
+    static final long REQUESTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     /**
      * A checkpoint is due once the bytes written reach this multiple of the memtable size. Overwriting a few keys never
      * fills a memtable, but the Raft log must retain those writes until a checkpoint.

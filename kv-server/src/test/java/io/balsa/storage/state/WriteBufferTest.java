@@ -166,6 +166,27 @@ final class WriteBufferTest {
     }
 
     @Test
+    void requestStartsACheckpointAfterTheMinimumPause() {
+        put(0, 1);
+        state.requestCheckpoint();
+        nanos.addAndGet(CheckpointSchedule.REQUESTED_PAUSE_NANOS - 1);
+        put(1, 1);
+        nanos.incrementAndGet();
+        put(2, 1);
+        put(3, 1);
+        assertThat(putsInFirstCheckpoint()).isEqualTo(3);
+    }
+
+    @Test
+    void requestForCheckpointedDataDoesNotAffectLaterWrites() {
+        state.requestCheckpoint();
+        nanos.addAndGet(CheckpointSchedule.REQUESTED_PAUSE_NANOS);
+        put(0, 1);
+        put(1, 1);
+        assertThat(putsInFirstCheckpoint()).isEqualTo(2);
+    }
+
+    @Test
     void lackOfDiskSpaceEndsTheDeferral(@TempDir Path other) {
         try (DataDirectory data = DataDirectory.open(other, "space", new NodeId(1));
                 LmdbLog log = LmdbLog.open(data, 1 << 30, CommitObserver.NONE)) {
