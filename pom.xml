@@ -97,6 +97,10 @@
     <!-- Test classes run in this many JVMs at a time. Each JVM loads and compiles the same classes again, so only
          modules whose tests mostly wait use several. -->
     <forkCount>1</forkCount>
+    <!-- JUnit interrupts a test without @Timeout after this time. -->
+    <balsa.testTimeout>5m</balsa.testTimeout>
+    <!-- Maven kills a JVM after this time. That also ends dynamic tests, the Clojure tests and tests that ignore interrupts. -->
+    <balsa.jvmTimeoutSeconds>2400</balsa.jvmTimeoutSeconds>
     <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
     <balsa.tags>none() | (randomized &amp; !slow)</balsa.tags>
     <!-- Whether randomized tests use their larger input counts. -->
@@ -345,7 +349,10 @@
             <!-- Prints the result of each class. Its output is in target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
+            <forkedProcessTimeoutInSeconds>${balsa.jvmTimeoutSeconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${balsa.testTimeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
               <balsa.thorough>${balsa.thorough}</balsa.thorough>
               <!-- Each TLS context encrypts its key for an in-memory store, by default with 10,000 hash iterations. -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
@@ -363,6 +370,11 @@
           <version>3.6.1</version>
           <configuration>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <forkedProcessTimeoutInSeconds>${balsa.jvmTimeoutSeconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${balsa.testTimeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -404,6 +416,9 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.2</version>
+          <configuration>
+            <timeout>${balsa.jvmTimeoutSeconds}000</timeout>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -646,6 +661,8 @@
         <balsa.tags>!simulation &amp; !on-demand</balsa.tags>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
+        <balsa.testTimeout>1h</balsa.testTimeout>
+        <balsa.jvmTimeoutSeconds>21600</balsa.jvmTimeoutSeconds>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
       </properties>
     </profile>
@@ -656,6 +673,8 @@
         <balsa.tags>slow | randomized</balsa.tags>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
+        <balsa.testTimeout>1h</balsa.testTimeout>
+        <balsa.jvmTimeoutSeconds>21600</balsa.jvmTimeoutSeconds>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
         <balsa.skipFastTests>true</balsa.skipFastTests>
       </properties>
@@ -670,6 +689,9 @@
       </activation>
       <properties>
         <balsa.tags>any() | none()</balsa.tags>
+        <!-- The endurance test may run for a day. -->
+        <balsa.testTimeout>1h</balsa.testTimeout>
+        <balsa.jvmTimeoutSeconds>90000</balsa.jvmTimeoutSeconds>
         <balsa.skipLongSimulation>true</balsa.skipLongSimulation>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

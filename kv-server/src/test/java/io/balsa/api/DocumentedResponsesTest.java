@@ -18,6 +18,7 @@ import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watches;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -292,9 +293,7 @@ class DocumentedResponsesTest {
                         .send("POST /v1/batch HTTP/1.1\r\nHost: h\r\nContent-Length: " + body.length() + "\r\n\r\n"
                                 + body));
             }
-            while (server.node.writes() < before + (long) batches * writes) {
-                Thread.onSpinWait();
-            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> server.node.writes() >= before + (long) batches * writes);
             assertThat(server.send("POST", "/v1/batch", utf8("{\"operations\":[]}"))
                             .status())
                     .isEqualTo(429);

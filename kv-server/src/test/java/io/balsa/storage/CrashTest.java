@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -176,7 +177,11 @@ final class CrashTest {
         }
 
         private static void apply(Load load, BufferedState state, long index) {
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
             while (!state.hasCapacity()) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new AssertionError("no checkpoint finished within a minute");
+                }
                 Thread.onSpinWait();
             }
             if (load == Load.LARGE) {

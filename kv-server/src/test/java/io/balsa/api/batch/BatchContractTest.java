@@ -1,6 +1,7 @@
 package io.balsa.api.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.admission.ClientLimits;
@@ -11,6 +12,7 @@ import io.balsa.http.HttpConfig;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -359,9 +361,7 @@ class BatchContractTest {
             small.node.hold();
             CompletableFuture<Response> held =
                     CompletableFuture.supplyAsync(() -> small.send("POST", "/v1/batch", utf8(body(put, put, put))));
-            while (small.node.writes() < 3) {
-                Thread.onSpinWait();
-            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> small.node.writes() >= 3);
             Response busy = small.send("POST", "/v1/batch", utf8(body(put, put, put)));
             assertThat(busy.status()).isEqualTo(429);
             assertThat(busy.json().path("limit").asInt()).isEqualTo(5);

@@ -15,6 +15,7 @@ import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watches;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -201,9 +202,7 @@ class WatchContractTest {
         long last = put("poll/a", "1");
         try (RawConnection wire = new RawConnection(server.port)) {
             wire.send("GET /v1/watch?prefix=poll/&wait=20s HTTP/1.1\r\nHost: h\r\n\r\n");
-            while (server.node.watches.size() == 0) {
-                Thread.onSpinWait();
-            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> server.node.watches.size() > 0);
             server.get("/v1/watch?prefix=poll/&wait=300ms"); // By now the first one has begun, too.
             put("elsewhere", "1");
             long deleted = last + 2;
