@@ -107,8 +107,8 @@ public final class ServerRunner {
         quarantineCount++;
         LOG.error(
                 "{} quarantined its corrupt store in {}; resyncing from peers. Quarantined stores use"
-                        + " {} MiB, and may be the only copy of some writes. Keep them until this server is a voter"
-                        + " again. If it does not become one, run balsa doctor",
+                        + " {} MiB, and may be the only copy of some writes. Keep them until this server has caught"
+                        + " up. If it does not, run balsa doctor",
                 config.id(),
                 quarantined
                         .directory()

@@ -127,7 +127,7 @@ public final class DamageRules {
             throw new StorageException(
                     reason + " The store was not quarantined because " + directory + " already contains " + quarantined
                             + " quarantined stores. Repeated corruption suggests a failing disk. Replace the disk,"
-                            + " or move those stores elsewhere and restart. Keep them until this server is a voter again.");
+                            + " or move those stores elsewhere and restart. Keep them until this server has caught up.");
         }
     }
 
