@@ -5,6 +5,7 @@ import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.storage.StoreCopy;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.UnreadableFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ final class StoreCheck {
             if (DataDirectory.belongsToMember(directory)) {
                 problems.addAll(copies.get(0).damage());
             }
-        } catch (CorruptStoreException lostIdentity) {
+        } catch (CorruptStoreException | UnreadableFileException lostIdentity) {
             problems.add(String.valueOf(lostIdentity.getMessage()));
         }
         String name = problems.isEmpty() ? QUARANTINED : "store-damaged";

@@ -5,6 +5,7 @@ import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.FreeRecords;
 import io.balsa.storage.lmdb.MetaPages;
@@ -66,7 +67,7 @@ public final class Scrub {
     record StateSummary(long applied, EntryId installed) {}
 
     /** Verifies and summarizes a log, which must have been created. */
-    static LogSummary summarizeLog(Path directory) throws IOException {
+    static LogSummary summarizeLog(Path directory) {
         Path file = directory.resolve("data.mdb");
         LogRecords records = new LogRecords(file);
         log(file, records);
@@ -77,6 +78,8 @@ public final class Scrub {
                     records.nextIndex < 0
                             ? records.head.lastCompacted()
                             : new EntryId(records.nextIndex - 1, records.term));
+        } catch (IOException failure) {
+            throw UnreadableFileException.of(file, failure);
         }
     }
 
@@ -133,7 +136,7 @@ public final class Scrub {
                 return meta == null ? Result.EMPTY : scrub(file, channel, meta, order, records, start);
             }
         } catch (IOException failure) {
-            throw new StorageException(file + " cannot be read: " + failure, failure);
+            throw UnreadableFileException.of(file, failure);
         }
     }
 

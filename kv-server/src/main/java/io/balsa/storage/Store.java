@@ -4,6 +4,7 @@ import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
+import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
@@ -15,6 +16,7 @@ import io.balsa.storage.datadir.IdentityVoterRecorder;
 import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.datadir.QuarantinedStore;
+import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.TailFile;
 import io.balsa.storage.state.BufferedState;
@@ -100,7 +102,14 @@ public final class Store implements AutoCloseable {
     public static Store open(
             Path path, @Nullable String clusterId, NodeId node, Config config, StoreObserver observer) {
         IncompleteMarker.check(path);
-        return open(DataDirectory.open(path, clusterId, node), config, observer);
+        try {
+            return open(DataDirectory.open(path, clusterId, node), config, observer);
+        } catch (UnreadableFileException unreadable) {
+            throw new StorageException(
+                    unreadable.getMessage() + " Check the disk, then restart the server. If the error persists, the"
+                            + " other files may be intact. " + DamageRules.advice(path, node),
+                    unreadable);
+        }
     }
 
     /** Opens the store of a locked directory for a tool. Closing the store closes the directory. */

@@ -8,6 +8,7 @@ import io.balsa.storage.datadir.DamageRules.Usable;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.QuarantinedStore;
+import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.log.TailFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -31,7 +32,7 @@ public final class StoreCopy {
     private final long term;
     private boolean hasTail;
 
-    private StoreCopy(Path path) throws IOException {
+    private StoreCopy(Path path) {
         this.path = path;
         LogRange log = readLog(path.resolve("log"));
         Scrub.StateSummary state = readState(path.resolve("state"));
@@ -66,7 +67,7 @@ public final class StoreCopy {
     }
 
     /** Verifies a data directory's current store, which comes first, and its quarantined ones, the latest first. */
-    public static List<StoreCopy> allIn(Path directory) throws IOException {
+    public static List<StoreCopy> allIn(Path directory) {
         List<StoreCopy> copies = new ArrayList<>(List.of(new StoreCopy(directory)));
         for (QuarantinedStore store : DataDirectory.quarantinedStores(directory)) {
             copies.add(1, new StoreCopy(directory.resolve(store.name())));
@@ -87,7 +88,7 @@ public final class StoreCopy {
                 .orElseThrow();
     }
 
-    private @Nullable LogRange readLog(Path log) throws IOException {
+    private @Nullable LogRange readLog(Path log) {
         LogRange readable = null;
         try {
             DamageRules.checkPresent(log);
@@ -98,7 +99,7 @@ public final class StoreCopy {
             DamageRules.checkTail(tail.lastAppended(), tree.head().hardState().currentTerm(), last);
             hasTail = true;
             return new LogRange(readable.compacted(), last);
-        } catch (CorruptStoreException lost) {
+        } catch (CorruptStoreException | UnreadableFileException lost) {
             damage.add(String.valueOf(lost.getMessage()));
             return readable;
         }
@@ -108,7 +109,7 @@ public final class StoreCopy {
         try {
             DamageRules.checkPresent(state);
             return Scrub.summarizeState(state);
-        } catch (CorruptStoreException lost) {
+        } catch (CorruptStoreException | UnreadableFileException lost) {
             damage.add(String.valueOf(lost.getMessage()));
             return null;
         }

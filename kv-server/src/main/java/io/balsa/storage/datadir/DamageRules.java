@@ -4,6 +4,7 @@ import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.NodeId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * 10  4 to 9, and the other voters are no majority    halts              as in 4 to 9
  * 11  4 to 9, and three stores are in quarantine      halts              as in 4 to 9
  * 12  any other file is lost                          recreates it       the state and the log
+ * 13  reading a file of 2 or 4 to 6 fails             halts              as if that file were lost
  * </pre>
  *
  * <p>A damaged store must not vote, so a quarantine costs the cluster no more than a halt. It leaves the same ways back:
@@ -69,8 +71,12 @@ public final class DamageRules {
     /** Rows 4 and 6: throws if LMDB would take the environment for a new one. */
     public static void checkPresent(Path environment) {
         Path file = environment.resolve("data.mdb");
-        if (Files.notExists(file) || (Files.exists(file) && file.toFile().length() == 0)) {
-            throw new CorruptStoreException(file + " is missing or empty.");
+        try {
+            if (Files.notExists(file) || Files.size(file) == 0) {
+                throw new CorruptStoreException(file + " is missing or empty.");
+            }
+        } catch (IOException failure) {
+            throw UnreadableFileException.of(file, failure);
         }
     }
 
@@ -132,7 +138,7 @@ public final class DamageRules {
     }
 
     /** Returns the instructions for the operator of a server that has halted. */
-    static String advice(Path directory, NodeId node) {
+    public static String advice(Path directory, NodeId node) {
         return "Delete nothing. If files were only moved, put them back. If other servers have a leader, move the"
                 + " directory's contents elsewhere and restart. Otherwise stop all servers, and find the newest copy with"
                 + " this dry run on each: 'balsa recover --data-dir " + directory + " --id " + node

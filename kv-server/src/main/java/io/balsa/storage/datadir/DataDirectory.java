@@ -91,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
             try {
                 Identity stored = Objects.requireNonNull(read(path));
                 return node == null || node.equals(stored.node()) ? stored : Identity.create(stored.clusterId(), node);
-            } catch (CorruptStoreException lost) {
+            } catch (CorruptStoreException | UnreadableFileException lost) {
                 if (node == null) {
                     throw new StorageException(
                             lost.getMessage() + " Put it back, or pass the server's --id to balsa recover.", lost);
@@ -236,7 +236,7 @@ public final class DataDirectory implements AutoCloseable {
         Identity stored;
         try {
             stored = read(path);
-        } catch (CorruptStoreException lost) {
+        } catch (CorruptStoreException | UnreadableFileException lost) {
             throw new StorageException(lost.getMessage() + " " + DamageRules.advice(path, node), lost);
         }
         if (stored == null) {
@@ -260,7 +260,11 @@ public final class DataDirectory implements AutoCloseable {
     private static @Nullable Identity read(Path path) throws IOException {
         Path file = path.resolve("identity");
         if (Files.exists(file)) {
-            return Identity.readFrom(file);
+            try {
+                return Identity.readFrom(file);
+            } catch (IOException failure) {
+                throw UnreadableFileException.of(file, failure);
+            }
         }
         Path trace = DamageRules.traceOfStore(path);
         if (trace != null) {

@@ -2,11 +2,13 @@ package io.balsa.storage.datadir;
 
 import io.balsa.node.StorageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -141,15 +143,15 @@ final class Quarantine {
         return stores;
     }
 
-    private static long bytes(Path store) throws IOException {
-        long bytes = 0;
-        List<Path> files;
-        try (Stream<Path> walk = Files.walk(store)) {
-            files = walk.filter(Files::isRegularFile).toList();
+    /** Returns the size of a file or tree, without its unreadable parts, which must not prevent a start or recovery. */
+    private static long bytes(Path path) {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            return path.toFile().length();
         }
-        for (Path file : files) {
-            bytes += Files.size(file);
+        try (Stream<Path> children = Files.list(path)) {
+            return children.mapToLong(Quarantine::bytes).sum();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return 0;
         }
-        return bytes;
     }
 }

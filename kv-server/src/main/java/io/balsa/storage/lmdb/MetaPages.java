@@ -1,6 +1,7 @@
 package io.balsa.storage.lmdb;
 
 import io.balsa.node.StorageException;
+import io.balsa.storage.datadir.UnreadableFileException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -165,7 +166,7 @@ public final class MetaPages {
                 pages.verifyTransactionIds(channel);
             }
         } catch (IOException failure) {
-            throw new StorageException(file + " cannot be read", failure);
+            throw UnreadableFileException.of(file, failure);
         }
     }
 

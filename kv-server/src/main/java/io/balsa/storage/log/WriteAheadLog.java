@@ -5,6 +5,7 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.Directories;
+import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.DirectBuffers;
 import java.io.IOException;
@@ -217,7 +218,7 @@ public final class WriteAheadLog implements AutoCloseable {
         } catch (NoSuchFileException missing) {
             throw Corruption.found(path, "the file", "it is missing, so the latest log entries may be lost");
         } catch (IOException failure) {
-            throw failed(path, "reading the file", failure);
+            throw UnreadableFileException.of(path, failure);
         }
     }
 
