@@ -120,6 +120,9 @@ public final class RecoverCommand implements Callable<Integer> {
         out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
         StoreCopy newest = findNewest(directory, out);
         boolean isIntact = newest.isIntactStoreOf(directory);
+        if (!isIntact) {
+            directory.checkMovable("recovery must replace the current store.");
+        }
         if (yes && !isIntact) {
             IncompleteMarker.RECOVER.set(directory.path());
             Path quarantined = newest.salvageInto(directory, Instant.now());

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * 11  4 to 9, and three stores are in quarantine      halts              as in 4 to 9
  * 12  any other file is lost                          recreates it       the state and the log
  * 13  reading a file of 2 or 4 to 6 fails             halts              as if that file were lost
+ * 14  4 to 9, and log/ or state/ is a mount point     halts              nothing, until it is a symbolic link
  * </pre>
  *
  * <p>A damaged store must not vote, so a quarantine costs the cluster no more than a halt. It leaves the same ways back:

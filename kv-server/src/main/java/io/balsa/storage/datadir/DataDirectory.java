@@ -429,6 +429,11 @@ public final class DataDirectory implements AutoCloseable {
         quarantineForRecovery(reason, now);
     }
 
+    /** Throws {@link StorageException}, starting with {@code reason}, if the directory's layout prevents a quarantine. */
+    public void checkMovable(String reason) throws IOException {
+        Quarantine.checkMovable(path, reason);
+    }
+
     /** Quarantines the store even if it is the only copy, and returns its new location. */
     @CanIgnoreReturnValue
     public synchronized Path quarantineForRecovery(String reason, Instant now) {

@@ -6,9 +6,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -17,6 +19,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -59,8 +62,10 @@ final class Quarantine {
 
     /** Quarantines the store (steps 1 to 5 of the class comment), and returns the directory's new identity. */
     Identity run(Identity identity, String reason, Instant now) throws IOException {
+        checkMovable(directory, reason);
         Path draft = directory.resolve(DRAFT);
         DataDirectory.clear(draft);
+        makeLinksAbsolute(draft);
         identity.writeTo(draft.resolve("identity"));
         afterStep.run();
         write(
@@ -74,6 +79,45 @@ final class Quarantine {
         replacement.writeTo(directory.resolve("identity"));
         afterStep.run();
         return finish(replacement);
+    }
+
+    /** Throws {@link StorageException} if step 4 would fail because a part of the store is a mount point. */
+    static void checkMovable(Path directory, String reason) throws IOException {
+        for (String name : PARTS) {
+            Path part = directory.resolve(name);
+            if (Files.isDirectory(part, LinkOption.NOFOLLOW_LINKS) && isMountPoint(part)) {
+                throw new StorageException(reason + " The store cannot be quarantined because " + part
+                        + " is a mount point. Nothing was changed. Mount that file system elsewhere, replace " + part
+                        + " with a symbolic link to it, and try again.");
+            }
+        }
+    }
+
+    /**
+     * Renames a file that does not exist. Linux first checks whether that crosses mounts, so this also finds a bind
+     * mount, which has the device number of its parent.
+     */
+    private static boolean isMountPoint(Path part) throws IOException {
+        String absent = UUID.randomUUID().toString();
+        try {
+            Files.move(part.resolve(absent), part.resolveSibling(absent), StandardCopyOption.ATOMIC_MOVE);
+            return false;
+        } catch (NoSuchFileException sameMount) {
+            return false;
+        } catch (AtomicMoveNotSupportedException otherMount) {
+            return true;
+        }
+    }
+
+    /** Replaces relative symbolic links, which would point elsewhere after step 4. */
+    private void makeLinksAbsolute(Path draft) throws IOException {
+        for (String name : PARTS) {
+            Path part = directory.resolve(name);
+            if (Files.isSymbolicLink(part) && !Files.readSymbolicLink(part).isAbsolute()) {
+                Path link = Files.createSymbolicLink(draft.resolve(name), part.toRealPath());
+                Files.move(link, part, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
     }
 
     /** Completes a quarantine that is in progress (steps 3 to 5), and returns the resulting identity. */
