@@ -80,7 +80,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--id",
             paramLabel = "nN",
-            description = "Id of this server. Needed only if its identity file is lost or was replaced.")
+            description = "Id of this server. Needed only if its identity file is lost.")
     private @Nullable String id;
 
     @Option(

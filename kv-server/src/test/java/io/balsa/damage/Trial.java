@@ -180,10 +180,19 @@ final class Trial implements AutoCloseable {
 
     private Optional<Candidate> dryRun(LocalNode node) {
         Matcher printed = DRY_RUN.matcher(halts.getOrDefault(node.id, ""));
-        String arguments = printed.find()
-                ? printed.group(1).replace("HOST:PORT", node.raft)
-                : "--data-dir " + node.data + " --raft " + node.raft;
-        return NEWEST.matcher(balsaRecover(arguments))
+        return dryRun(
+                node,
+                printed.find()
+                        ? printed.group(1).replace("HOST:PORT", node.raft)
+                        : "--data-dir " + node.data + " --raft " + node.raft);
+    }
+
+    private Optional<Candidate> dryRun(LocalNode node, String arguments) {
+        String output = balsaRecover(arguments);
+        if (output.contains("pass the server's --id")) {
+            return dryRun(node, arguments + " --id " + node.id);
+        }
+        return NEWEST.matcher(output)
                 .results()
                 .findFirst()
                 .map(end -> new Candidate(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *     finding                                         a server           balsa recover uses
  *  1  no identity, and no trace of a store            creates a store    nothing
- *  2  identity lost, or that of another server        halts              the store, given --id
+ *  2  identity lost, or that of another server        halts              the store; needs --id if lost
  *  3  files missing, and no members in the identity   creates the files  what the other rows allow
  *  4  log/data.mdb lost                               quarantines        the state
  *  5  log/tail lost, or newer than log/data.mdb       quarantines        the state and log/data.mdb

@@ -79,8 +79,8 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Opens an existing directory, even if its identity is lost.
      *
-     * @param node if not null, replaces an identity that is lost or names another server. The new one is stored only with
-     *     its first change
+     * @param node if not null, replaces an identity that is lost. The new one is stored only with its first change
+     * @throws StorageException if the identity names another server than {@code node}
      */
     public static DataDirectory openExisting(Path directory, @Nullable NodeId node) {
         if (!Files.exists(directory.resolve("identity")) && DamageRules.traceOfStore(directory) == null) {
@@ -90,7 +90,12 @@ public final class DataDirectory implements AutoCloseable {
         return open(directory, path -> {
             try {
                 Identity stored = Objects.requireNonNull(read(path));
-                return node == null || node.equals(stored.node()) ? stored : Identity.create(stored.clusterId(), node);
+                if (node != null && !node.equals(stored.node())) {
+                    throw new StorageException("the data directory " + path + " belongs to node " + stored.node()
+                            + ", not to " + node + ". Omit --id. If its identity file was replaced by that of"
+                            + " another server, move the file elsewhere and try again.");
+                }
+                return stored;
             } catch (CorruptStoreException | UnreadableFileException lost) {
                 if (node == null) {
                     throw new StorageException(
