@@ -87,8 +87,9 @@
 
     <!-- lmdbjava reaches into java.nio; the server's manifest opens the same packages for `java -jar`. -->
     <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
-    <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own. -->
-    <balsa.jvmArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.jvmArgs>
+    <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own.
+         A metaspace that has to grow causes full collections. -->
+    <balsa.jvmArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</balsa.jvmArgs>
     <!-- Tests choose their JVMs' flags, compare their output, and connect only to this machine. -->
     <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,http_proxy,https_proxy,all_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
@@ -97,6 +98,8 @@
     <!-- Test classes run in this many JVMs at a time. Each JVM loads and compiles the same classes again, so only
          modules whose tests mostly wait use several. -->
     <forkCount>1</forkCount>
+    <!-- For the client and the server. -->
+    <balsa.manyForks>4</balsa.manyForks>
     <!-- JUnit interrupts a test without @Timeout after this time. -->
     <balsa.testTimeout>5m</balsa.testTimeout>
     <!-- Maven kills a JVM after this time. That also ends dynamic tests, the Clojure tests and tests that ignore interrupts. -->
@@ -661,6 +664,7 @@
         <balsa.tags>!simulation &amp; !on-demand</balsa.tags>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
+        <balsa.manyForks>3</balsa.manyForks>
         <balsa.testTimeout>1h</balsa.testTimeout>
         <balsa.jvmTimeoutSeconds>21600</balsa.jvmTimeoutSeconds>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
@@ -673,6 +677,7 @@
         <balsa.tags>slow | randomized</balsa.tags>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
+        <balsa.manyForks>3</balsa.manyForks>
         <balsa.testTimeout>1h</balsa.testTimeout>
         <balsa.jvmTimeoutSeconds>21600</balsa.jvmTimeoutSeconds>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>

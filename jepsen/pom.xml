@@ -75,6 +75,8 @@
               <arguments>
                 <argument>-Xmx1g</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:MetaspaceSize=256m</argument>
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>clojure.main</argument>

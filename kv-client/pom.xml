@@ -12,7 +12,7 @@
   <name>Balsa client</name>
   <description>The Java client of Balsa, in one jar that needs no other</description>
   <properties>
-    <forkCount>2</forkCount>
+    <forkCount>${balsa.manyForks}</forkCount>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
     <excludePackageNames>io.balsa.client.internal:io.balsa.client.internal.*</excludePackageNames>
@@ -80,6 +80,7 @@
             <configuration>
               <executable>${java.home}/bin/javac</executable>
               <arguments>
+                <argument>-J-XX:TieredStopAtLevel=1</argument>
                 <argument>--release=${maven.compiler.release}</argument>
                 <argument>-Xlint:all</argument>
                 <argument>-Werror</argument>

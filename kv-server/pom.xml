@@ -11,7 +11,7 @@
   <artifactId>kv-server</artifactId>
   <name>Balsa server</name>
   <properties>
-    <forkCount>3</forkCount>
+    <forkCount>${balsa.manyForks}</forkCount>
     <executable.jar>${project.basedir}/target/kv-server.jar</executable.jar>
     <!-- Servers may be running from the executable jar, so it is built under this name and renamed last. -->
     <unfinished.jar>${project.build.directory}/kv-server-unfinished.jar</unfinished.jar>

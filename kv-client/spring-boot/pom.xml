@@ -196,6 +196,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <!-- NestedTasksIT needs the common pool, which futures would not use on two cores. -->
           <argLine>${balsa.jvmArgs} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
