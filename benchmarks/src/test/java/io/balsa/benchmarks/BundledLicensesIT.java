@@ -8,10 +8,10 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class BundledLicensesIT {
     private static final String RELOCATED = "io/balsa/client/shaded/";
+    private static final Set<String> CODE_EXTENSIONS = Set.of("class", "so", "dll", "dylib", "jnilib", "a");
 
     @ParameterizedTest
     @ValueSource(strings = {"client.jar", "server.jar", "benchmarks.jar"})
@@ -33,12 +34,14 @@ class BundledLicensesIT {
         try (ZipFile bundle = new ZipFile(System.getProperty(property))) {
             assertThat(text(bundle, "META-INF/LICENSE")).contains("Apache License");
             assertThat(text(bundle, "META-INF/NOTICE")).matches("(?s)Balsa\nCopyright [0-9-]+ The Balsa authors\n.*");
+            List<String> metaFiles =
+                    names(bundle).filter(name -> name.startsWith("META-INF/")).toList();
             Set<String> untraced = foreignCode(bundle);
             assertThat(untraced).isNotEmpty();
             for (Path path : libraries()) {
                 try (ZipFile library = new ZipFile(path.toFile())) {
                     if (untraced.removeAll(foreignCode(library))) {
-                        assertDeclared(bundle, library, path);
+                        assertDeclared(bundle, metaFiles, library, path);
                     }
                 }
             }
@@ -58,10 +61,11 @@ class BundledLicensesIT {
         }
     }
 
-    private static void assertDeclared(ZipFile bundle, ZipFile library, Path path) throws IOException {
+    private static void assertDeclared(ZipFile bundle, List<String> metaFiles, ZipFile library, Path path)
+            throws IOException {
         String version = path.getName(path.getNameCount() - 2).toString();
         String artifact = path.getName(path.getNameCount() - 3).toString();
-        List<String> descriptors = names(bundle)
+        List<String> descriptors = metaFiles.stream()
                 .filter(name -> name.startsWith("META-INF/maven/") && name.endsWith("/" + artifact + "/pom.properties"))
                 .toList();
         assertThat(descriptors).as("the Maven metadata of %s", artifact).hasSize(1);
@@ -75,8 +79,9 @@ class BundledLicensesIT {
                 .toList();
         assertThat(paragraphs).as("the notice of %s", artifact).hasSize(1);
 
-        List<String> texts = texts(bundle, "META-INF/licenses/" + group + "/.*[^/]");
-        assertThat(texts(library, "(META-INF/)?[^/]*(LICENSE|NOTICE)[^/]*")).allMatch(texts::contains);
+        List<String> texts = texts(bundle, metaFiles.stream(), "META-INF/licenses/" + group + "/.*[^/]");
+        assertThat(texts(library, names(library), "(META-INF/)?[^/]*(LICENSE|NOTICE)[^/]*"))
+                .allMatch(texts::contains);
         if (Stream.of("Apache License 2.0", "public domain", "No Attribution").noneMatch(paragraphs.get(0)::contains)) {
             assertThat(texts).as("the license text of %s", artifact).isNotEmpty();
         }
@@ -90,9 +95,8 @@ class BundledLicensesIT {
     }
 
     private static Set<String> foreignCode(ZipFile jar) {
-        return new TreeSet<>(names(jar)
-                .filter(name -> Stream.of(".class", ".so", ".dll", ".dylib", ".jnilib", ".a")
-                        .anyMatch(name::endsWith))
+        return new HashSet<>(names(jar)
+                .filter(name -> CODE_EXTENSIONS.contains(name.substring(name.lastIndexOf('.') + 1)))
                 .map(name -> name.replace(RELOCATED, ""))
                 .filter(name -> !name.startsWith("io/balsa/") && !name.endsWith("module-info.class"))
                 .toList());
@@ -102,10 +106,10 @@ class BundledLicensesIT {
         return jar.stream().map(ZipEntry::getName);
     }
 
-    private static List<String> texts(ZipFile jar, String regex) throws IOException {
+    private static List<String> texts(ZipFile jar, Stream<String> names, String regex) throws IOException {
         List<String> texts = new ArrayList<>();
         for (String name :
-                names(jar).filter(Pattern.compile(regex).asMatchPredicate()).toList()) {
+                names.filter(Pattern.compile(regex).asMatchPredicate()).toList()) {
             texts.add(text(jar, name));
         }
         return texts;

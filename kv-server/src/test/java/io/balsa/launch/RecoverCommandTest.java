@@ -46,12 +46,19 @@ final class RecoverCommandTest {
         writeKey();
         makeUnreadable(node.data.resolve(file));
 
-        assertThatThrownBy(node::start).hasMessageContainingAll(file + " cannot be read", "balsa recover");
         assertThat(recover(0)).containsPattern("damage: .*" + file + " cannot be read");
         recover(0, "--yes");
         assertServesKey();
 
         assertThat(recover(0)).containsPattern("damage: .*set-aside-.*" + file + " cannot be read");
+    }
+
+    @Test
+    void serverWithAnUnreadableFileHaltsAndAdvisesRecovery() throws Exception {
+        writeKey();
+        makeUnreadable(node.data.resolve("log/tail"));
+
+        assertThatThrownBy(node::start).hasMessageContainingAll("log/tail cannot be read", "balsa recover");
     }
 
     /** A link to itself causes an I/O error, even for root. */
@@ -84,7 +91,8 @@ final class RecoverCommandTest {
             assertThat(recover(4)).contains("the newest copy", reason);
             assertThat(recover(4, "--yes")).contains(reason);
             try (DataDirectory data = DataDirectory.openExisting(node.data)) {
-                assertThatThrownBy(() -> data.quarantineForRecovery("damage.", Instant.now())).hasMessageContaining(reason);
+                assertThatThrownBy(() -> data.quarantineForRecovery("damage.", Instant.now()))
+                        .hasMessageContaining(reason);
             }
 
             assertThat(node.data.resolve("identity")).hasContent(identity);
@@ -118,13 +126,14 @@ final class RecoverCommandTest {
     }
 
     private BalsaClient start() throws Exception {
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         node.awaitReady();
         return node.client().build();
     }
 
     private String recover(int exit, String... options) {
-        String[] arguments = Stream.concat(Stream.of("--data-dir=" + node.data, "--raft=" + node.raft), Stream.of(options))
+        String[] arguments = Stream.concat(
+                        Stream.of("--data-dir=" + node.data, "--raft=" + node.raft), Stream.of(options))
                 .toArray(String[]::new);
         LocalNode.Run run = LocalNode.run(new CommandLine(new RecoverCommand()), arguments);
         assertThat(run.exit()).as(run.output()).isEqualTo(exit);

@@ -225,7 +225,8 @@ final class MetaPagesTest {
                 state.applied(index);
                 nanos.addAndGet(TimeUnit.SECONDS.toNanos(5)); // Then it is old enough for a checkpoint.
                 long wanted = index;
-                await().until(() -> state.hasCapacity() && state.durableIndex() == wanted);
+                await().pollInterval(2, TimeUnit.MILLISECONDS)
+                        .until(() -> state.hasCapacity() && state.durableIndex() == wanted);
                 commits.seen(index, Files.readAllBytes(path.resolve("data.mdb")));
             }
         }

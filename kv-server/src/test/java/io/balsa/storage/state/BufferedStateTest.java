@@ -257,7 +257,7 @@ final class BufferedStateTest {
                     for (int i = 1; i <= 10_000; i++) {
                         state.put(bytes("key" + i), new byte[2000]);
                         state.applied(i);
-                        await().until(state::hasCapacity);
+                        await().pollInterval(2, TimeUnit.MILLISECONDS).until(state::hasCapacity);
                     }
                 })
                 .isInstanceOf(StorageException.class)
@@ -351,7 +351,8 @@ final class BufferedStateTest {
     private void checkpoint(BufferedState state, long index) {
         state.applied(index);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
-        await().until(() -> state.hasCapacity() && state.durableIndex() == index && state.memoryBytes() == 0);
+        await().pollInterval(2, TimeUnit.MILLISECONDS)
+                .until(() -> state.hasCapacity() && state.durableIndex() == index && state.memoryBytes() == 0);
     }
 
     @Test
