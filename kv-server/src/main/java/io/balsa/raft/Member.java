@@ -47,8 +47,8 @@ public record Member(NodeId id, Role role, String directoryId, String address) {
         return new Member(id, role, directoryId, newAddress);
     }
 
-    /** Returns this member with a new, empty data directory, as a learner that is promoted once it has caught up. */
+    /** Returns this member with a new, empty data directory, as a learner. A permanent learner stays one. */
     Member withWipedDisk(String newDirectoryId) {
-        return new Member(id, Role.JOINING, newDirectoryId, address);
+        return new Member(id, isVoter() ? Role.JOINING : role, newDirectoryId, address);
     }
 }

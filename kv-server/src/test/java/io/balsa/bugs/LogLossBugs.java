@@ -16,6 +16,11 @@ final class LogLossBugs {
         return List.of(
                 simulated("a delayed rejection counts as a lost log", CATEGORY, "NoFalseLogLoss")
                         .by("raft/LogLossDetector.java", "reply.round() >= confirmingRound && ", ""),
+                tested(
+                                "a repair promotes a permanent learner",
+                                CATEGORY,
+                                "raft.LogLossTest.permanentLearnerStaysOneWithANewDirectory")
+                        .by("raft/Member.java", "isVoter() ? Role.JOINING : role", "Role.JOINING"),
                 tested("an idle leader never confirms a lost log", CATEGORY, REJOIN_TEST)
                         .by("raft/Leader.java", " || suspectsLogLoss()", ""),
                 tested("a delayed notice empties the replacement disk", CATEGORY, REJOIN_TEST)

@@ -45,6 +45,24 @@ final class LogLossTest {
     }
 
     @Test
+    void permanentLearnerStaysOneWithANewDirectory() {
+        TestCluster cluster = elected(3);
+        cluster.change(1, new MembershipChange.Remove(DAMAGED), MembershipChange.ANY_REVISION);
+        cluster.run(HEARTBEATS);
+        cluster.change(
+                1,
+                new MembershipChange.Add(TestCluster.learner(3, Member.Role.LEARNER)),
+                MembershipChange.ANY_REVISION);
+        cluster.run(HEARTBEATS);
+
+        cluster.wipe(3, "second");
+        cluster.run(ELECTIONS);
+        assertThat(cluster.raft(3).lastLog()).isEqualTo(cluster.raft(1).lastLog());
+        assertThat(cluster.raft(1).membership().member(DAMAGED))
+                .isEqualTo(new Member(DAMAGED, Member.Role.LEARNER, "second", ""));
+    }
+
+    @Test
     void followerThatIgnoresTheNoticeNeitherHoldsTheLogNorCountsTowardsTheQuorum() {
         TestCluster cluster = elected(3);
         acknowledgeAndLose(cluster);

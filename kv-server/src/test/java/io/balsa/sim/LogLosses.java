@@ -5,9 +5,11 @@ import static io.balsa.sim.SimulationFailure.require;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
+import io.balsa.raft.Member;
 import io.balsa.raft.Raft;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
@@ -58,6 +60,7 @@ final class LogLosses {
         if (first > last || !simulation.toleratesLossOf(follower)) {
             return;
         }
+        Member.Role role = roleOf(follower) == Member.Role.LEARNER ? Member.Role.LEARNER : Member.Role.VOTER;
         damagedDirectory = follower.directoryId;
         follower.crash("and loses the end of its log");
         follower.disk.loseFrom(random.nextLong(first, last + 1));
@@ -75,8 +78,13 @@ final class LogLosses {
         }
         await("rejoin", () -> follower.process() != null && simulation.isIntact(simulation.committed.membership()));
         new Recovery(simulation).catchUp();
-        await("become a voter", () -> simulation.committed.membership().isVoter(follower.id));
+        await("return as a " + role, () -> roleOf(follower) == role);
         simulation.count("lost log repaired");
+    }
+
+    private Member.Role roleOf(SimulatedServer server) {
+        return Objects.requireNonNull(simulation.committed.membership().member(server.id))
+                .role();
     }
 
     /** Handles a server that has stopped because the leader reported a loss. */
