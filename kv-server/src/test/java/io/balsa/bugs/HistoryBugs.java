@@ -24,6 +24,11 @@ final class HistoryBugs {
 
     static List<Bug> all() {
         return List.of(
+                Bug.tested(
+                                "lists at a past revision fall ever further behind the writes",
+                                "history",
+                                "node.loop.ReadShareTest.readsAndWritesEachGetTheirShare")
+                        .by("node/read/ReadyReads.java", "historyCredit > 0", "false"),
                 simulated("a delete leaves no tombstone", "history", "PastReadsFollowTheLog", "OutcomesFollowTheLog")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {", "if (false) {"),

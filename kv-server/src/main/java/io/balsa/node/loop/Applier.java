@@ -62,7 +62,7 @@ final class Applier {
     }
 
     private boolean canApply() {
-        return stateMachine.storage().hasCapacity() && budget.allowsApplying() && !reads.isScanning();
+        return stateMachine.storage().hasCapacity() && budget.allowsApplying() && !reads.holdsBackEntries();
     }
 
     /**
@@ -76,7 +76,8 @@ final class Applier {
             continueEntry(budget.work());
         } else if (!committed.isEmpty() || hasWork()) {
             backlog.addAll(committed);
-            long end = stateMachine.work() + budget.work();
+            long start = stateMachine.work();
+            long end = start + budget.work();
             while (!backlog.isEmpty() && stateMachine.work() < end) {
                 if (!prepare(backlog.getFirst())) {
                     return;
@@ -84,6 +85,7 @@ final class Applier {
                 outcome = begin(backlog.getFirst());
                 continueEntry(end - stateMachine.work());
             }
+            reads.applied(stateMachine.work() - start);
         }
     }
 

@@ -19,6 +19,13 @@ import java.util.function.Predicate;
  * Used only by the Raft thread.
  */
 public final class ReadyReads {
+    /**
+     * The work that waiting history reads get for each unit of work that the leader applies. A read of a past revision
+     * must undo every later write to its keys, and reads a whole block of history for each. With an equal share, a few
+     * concurrent lists would thus fall ever further behind the writes.
+     */
+    private static final int HISTORY_SHARE = 8;
+
     private record Queued(WaitingReads.Read read, Consistency consistency, long readIndex) {}
 
     private static final class Lane {
@@ -57,6 +64,9 @@ public final class ReadyReads {
      */
     private long delayedIndex;
 
+    /** The work that history reads may still do before the leader applies more entries. */
+    private long historyCredit;
+
     public ReadyReads(Raft raft, KvStateMachine stateMachine, Observer observer, TurnBudget budget) {
         this.raft = raft;
         this.stateMachine = stateMachine;
@@ -74,9 +84,17 @@ public final class ReadyReads {
         return scanning || ((hasScan || !points.queue.isEmpty() || !history.queue.isEmpty()) && budget.allowsReads());
     }
 
-    /** Returns whether a range scan is paused between loop iterations. Applying an entry would restart that scan. */
-    public boolean isScanning() {
-        return scanning;
+    /**
+     * Returns whether no entry may be applied now, because that would restart a paused range scan, or history reads have not
+     * had their share. Only a leader can slow down the writers; a follower would merely fall behind.
+     */
+    public boolean holdsBackEntries() {
+        return scanning || (historyCredit > 0 && !history.queue.isEmpty() && withinResultBudget && raft.isLeader());
+    }
+
+    /** Reports the work that this loop iteration has spent on applying entries. */
+    public void applied(long work) {
+        historyCredit = HISTORY_SHARE * Math.min(work, budget.work());
     }
 
     public void beginTurn() {
@@ -142,7 +160,11 @@ public final class ReadyReads {
         }
         long before = stateMachine.work();
         QueryResult result = stateMachine.querySlice(read.query(), budget.work());
-        lane.turnWork += stateMachine.work() - before;
+        long work = stateMachine.work() - before;
+        lane.turnWork += work;
+        if (lane == history) {
+            historyCredit -= work;
+        }
         if (result == null) {
             return false;
         }
