@@ -22,6 +22,30 @@ public interface Storage extends StoredLog {
     void write(@Nullable HardState hardState, List<LogEntry> entries);
 
     /**
+     * Starts to append entries and flush them on another thread, if that is possible and worthwhile. They become part of
+     * the log with {@link Flush#finish}. Until then, the log must not be written or reset.
+     *
+     * @param onDone called on that thread when the flush has succeeded or failed
+     * @return null if the caller must use {@link #write} instead
+     */
+    default @Nullable Flush startAppend(List<LogEntry> entries, Runnable onDone) {
+        return null;
+    }
+
+    /** An append that is being flushed in the background. */
+    interface Flush {
+        /** Returns whether {@link #finish} would return without waiting. */
+        boolean isDone();
+
+        /**
+         * Waits until the entries are durable, and returns how many nanoseconds the flush took. Call it once.
+         *
+         * @throws StorageException if the flush failed; the server must then halt
+         */
+        long finish();
+    }
+
+    /**
      * Does optional work that speeds up later writes, such as preallocation. Called after a Raft loop iteration has
      * sent its responses.
      */

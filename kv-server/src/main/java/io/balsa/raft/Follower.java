@@ -13,6 +13,8 @@ final class Follower extends RaftRole {
      */
     private static final int LEARNER_ELECTION_TIMEOUTS = 4;
 
+    final DeferredAcknowledgement acknowledgement = new DeferredAcknowledgement(raft);
+
     private @Nullable NodeId leader;
     private int ticksUntilElection;
     private int ticksSinceLeader;
@@ -71,6 +73,7 @@ final class Follower extends RaftRole {
     @Override
     void tick() {
         ticksSinceLeader++;
+        acknowledgement.tick();
         boolean hasLeaseGrant = raft.readLeases().hasActiveLeaseGrant();
         if (!hasLeaseGrant || !leaderDisconnected) {
             // After the leader disconnects, the election timer is paused until the read lease that this server granted
@@ -137,6 +140,7 @@ final class Follower extends RaftRole {
      */
     @Override
     void written() {
+        acknowledgement.written();
         if (votedThisTurn) {
             votedThisTurn = false;
             ticksUntilElection = raft.timers().randomElectionTicks();

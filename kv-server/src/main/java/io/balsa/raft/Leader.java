@@ -16,6 +16,8 @@ final class Leader extends RaftRole {
     /** The election timeouts without a majority after which a leader steps down even though it was mostly blocked. */
     private static final int BLOCKED_ELECTION_TIMEOUTS = 4;
 
+    private static final int EARLY_MESSAGES_MAX = 8;
+
     private final TreeMap<NodeId, Progress> peers = new TreeMap<>();
     private final SnapshotTransfers snapshots = new SnapshotTransfers(raft, peers);
     private final PendingReads reads = new PendingReads();
@@ -257,7 +259,7 @@ final class Leader extends RaftRole {
 
     private boolean stream(NodeId peer, Progress progress) {
         boolean sent = false;
-        while (progress.mayStream() && progress.nextIndex() <= raft.log().lastIndex()) {
+        while (progress.mayStream() && progress.nextIndex() <= lastIndexToStream(progress)) {
             List<LogEntry> entries = entriesFor(progress);
             appendEntries(peer, progress.nextIndex() - 1, entries);
             long bytes = 0;
@@ -268,6 +270,17 @@ final class Leader extends RaftRole {
             sent = true;
         }
         return sent;
+    }
+
+    /**
+     * Entries that arrive during the leader's flush are sent at once, so that they join the follower's next flush. Under
+     * a heavy load, they wait for the leader's next batch instead, or many small messages would fill the window.
+     */
+    private long lastIndexToStream(Progress progress) {
+        RaftLog log = raft.log();
+        return log.isFlushing() && progress.messagesInFlight() >= EARLY_MESSAGES_MAX
+                ? log.submittedIndex()
+                : log.lastIndex();
     }
 
     private List<LogEntry> entriesFor(Progress progress) {
@@ -417,9 +430,13 @@ final class Leader extends RaftRole {
     /**
      * Commits the entries that a majority has on disk. Only an entry of the current term is committed by counting
      * replicas; earlier entries are committed with it (§5.4.2, Figure 8).
+     *
+     * <p>The leader also waits for its own flush. It could not apply the entries any sooner, and a commit index beyond its
+     * disk would make reads wait for that flush.
      */
     private void advanceCommitIndex() {
         long quorumIndex = majorityReached(raft.log().writtenIndex(), Progress::matchIndex);
+        quorumIndex = Math.min(quorumIndex, raft.log().writtenIndex());
         if (quorumIndex > raft.commitIndex() && raft.log().termAt(quorumIndex) == raft.currentTerm()) {
             raft.commitTo(quorumIndex);
             for (PendingReads.Read read : readsBeforeFirstCommit) {
@@ -485,7 +502,7 @@ final class Leader extends RaftRole {
             raft.readConfirmed(read.id(), read.readIndex());
             return;
         }
-        raft.sendForRead(read.from(), new Message.ReadIndexReply(raft.currentTerm(), read.id(), read.readIndex()));
+        raft.sendAfterWrite(read.from(), new Message.ReadIndexReply(raft.currentTerm(), read.id(), read.readIndex()));
         Progress progress = peers.get(read.from());
         if (progress != null) {
             progress.readIndexSent(read.readIndex());

@@ -133,6 +133,12 @@ public sealed interface Message {
             this(term, success, matchIndex, rejectedIndex, hint, round, 0);
         }
 
+        /** Returns this response, without acknowledging any entry after {@code index}. */
+        AppendEntriesReply upTo(long index) {
+            return new AppendEntriesReply(
+                    term, success, Math.min(matchIndex, index), rejectedIndex, hint, round, leaseGrantNanos, digest);
+        }
+
         @Override
         public void deliverTo(Handler handler, NodeId from) {
             handler.onAppendEntriesReply(from, this);

@@ -50,10 +50,29 @@ final class Outbox {
                 && snapshot == null;
     }
 
+    /**
+     * Returns whether the collected output allows the write to finish in the background. Acknowledgements do, because
+     * {@link DeferredAcknowledgement} limits them to durable entries.
+     */
+    boolean allowsDeferredWrite() {
+        for (Envelope envelope : messagesAfterWrite) {
+            Message message = envelope.message();
+            if (!(message instanceof Message.AppendEntriesReply
+                    || message instanceof Message.ReadIndex
+                    || message instanceof Message.ReadIndexReply
+                    || message instanceof Message.PreVoteReply
+                    || message instanceof Message.TimeoutNow)) {
+                return false;
+            }
+        }
+        return transitions.isEmpty();
+    }
+
     /** Combines the collected output and the arguments into a {@link Ready}, and empties the outbox. */
     Ready take(
             @Nullable HardState changedHardState,
             List<LogEntry> unwritten,
+            boolean mayDeferWrite,
             List<LogEntry> committed,
             List<Vote> votes) {
         Ready ready = new Ready(
@@ -61,6 +80,7 @@ final class Outbox {
                 snapshot,
                 changedHardState,
                 unwritten,
+                mayDeferWrite,
                 messagesAfterWrite,
                 committed,
                 reads,

@@ -130,6 +130,10 @@ final class Progress {
         return mode == Mode.STREAM;
     }
 
+    int messagesInFlight() {
+        return window.size();
+    }
+
     boolean mayStream() {
         return isStreaming() && window.size() < config.windowMessagesMax() && windowBytes < config.windowBytesMax();
     }

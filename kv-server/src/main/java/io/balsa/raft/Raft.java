@@ -26,9 +26,6 @@ public final class Raft {
     private RaftRole role;
     private long lostIndex;
 
-    /** For how many more ticks this server expects its next write to be slow, because it has just been blocked. */
-    private int slowTicks;
-
     /** Peers that have sent no message since their connection closed. */
     private final TreeSet<NodeId> disconnected = new TreeSet<>();
 
@@ -82,7 +79,7 @@ public final class Raft {
 
     /** Advances the logical clock by one tick. A caller that was paused reports one tick, however long the pause. */
     public void tick() {
-        slowTicks = Math.max(0, slowTicks - 1);
+
         timers.electionTimeout().tick();
         role.tick();
     }
@@ -92,7 +89,7 @@ public final class Raft {
      * messages may be waiting to be read.
      */
     public void missedTicks(int ticks) {
-        slowTicks = config.electionTicksMin();
+
         if (role instanceof Leader leader) {
             leader.missedTicks(ticks);
         } else if (role.leader() != null) {
@@ -196,7 +193,7 @@ public final class Raft {
         if (role instanceof Leader leading) {
             leading.readIndex(self, id);
         } else if (leader != null) {
-            sendForRead(leader, new Message.ReadIndex(currentTerm(), id));
+            sendAfterWrite(leader, new Message.ReadIndex(currentTerm(), id));
         }
         return leader != null;
     }
@@ -228,7 +225,7 @@ public final class Raft {
     public boolean hasReady(boolean mayApply) {
         return !outbox.isEmpty()
                 || !voteRecorder.isEmpty()
-                || log.hasUnwritten()
+                || (log.hasUnwritten() && !log.isFlushing())
                 || !hardState.equals(writtenHardState)
                 || (mayApply && lastApplied < Math.min(commitIndex, log.writtenIndex()))
                 || (role instanceof Leader leader && leader.hasReady());
@@ -236,7 +233,7 @@ public final class Raft {
 
     /**
      * Returns the actions that have accumulated since the last call. The caller must perform them and call
-     * {@link #written} before it passes further input.
+     * {@link #written} or {@link #deferWrite} before it passes further input.
      *
      * @param applyBytesMax the maximum total size of the committed entries to return; 0 if the state machine cannot
      *     accept any now
@@ -246,9 +243,12 @@ public final class Raft {
             leader.replicate();
         }
         List<LogEntry> committed = committed(applyBytesMax);
+        boolean mayDeferWrite =
+                hardState.equals(writtenHardState) && !log.needsBlockingWrite() && outbox.allowsDeferredWrite();
         Ready ready = outbox.take(
                 hardState.equals(writtenHardState) ? null : hardState,
-                log.hasUnwritten() ? log.unwritten() : List.of(),
+                mayDeferWrite && log.isFlushing() ? List.of() : log.unsubmitted(),
+                mayDeferWrite,
                 committed,
                 voteRecorder.take());
         lastApplied += committed.size();
@@ -272,6 +272,37 @@ public final class Raft {
     /** Reports that the hard state and entries of the last {@link Ready} are durable. */
     public void written() {
         writtenHardState = hardState;
+        log.submitted();
+        log.written(lastApplied);
+        role.written();
+    }
+
+    /**
+     * Reports that the last {@link Ready} does not wait for the disk, because its entries or earlier ones are being flushed
+     * in the background.
+     *
+     * @return the messages to send now, instead of {@link Ready#messagesAfterWrite}
+     */
+    public List<Envelope> deferWrite(Ready ready) {
+        Check.that(ready.mayDeferWrite(), "this write must not be deferred");
+        if (!ready.entries().isEmpty()) {
+            log.submitted();
+        }
+        return role instanceof Follower follower
+                ? follower.acknowledgement.limitToDurable(ready.messagesAfterWrite())
+                : ready.messagesAfterWrite();
+    }
+
+    /**
+     * Reports that the background flush is durable. No input may have been passed since the last {@link Ready}.
+     *
+     * @param ticks how long the flush took
+     */
+    public void flushed(int ticks) {
+        Check.that(log.isFlushing() && hardState.equals(writtenHardState), "a flush completes out of order");
+        if (role instanceof Follower) {
+            timers.electionTimeout().blocked(ticks); // The leader's next blocking write may take as long.
+        }
         log.written(lastApplied);
         role.written();
     }
@@ -497,18 +528,6 @@ public final class Raft {
      */
     void sendAfterWrite(NodeId to, Message message) {
         outbox.sendAfterWrite(new Envelope(self, directoryId, to, message));
-    }
-
-    /**
-     * Queues a ReadIndex request or response, which depends on no write except that of its term. It normally shares a
-     * packet with the messages after the write, but does not wait for a slow disk.
-     */
-    void sendForRead(NodeId to, Message message) {
-        if (slowTicks > 0 && hardState.equals(writtenHardState)) {
-            sendBeforeWrite(to, message);
-        } else {
-            sendAfterWrite(to, message);
-        }
     }
 
     /**

@@ -9,8 +9,8 @@ import java.util.List;
  * have no gaps, and terms never decrease.
  *
  * <pre>
- *   1 ... lastCompacted ........... firstCached ......... written ......... last
- *   |-- state only --|-- on disk only --|-- memory and disk --|-- memory only --|
+ *   1 ... lastCompacted ........... firstCached ......... written ... submitted ....... last
+ *   |-- state only --|-- on disk only --|-- memory and disk --|- flushing -|-- memory only --|
  * </pre>
  */
 final class RaftLog {
@@ -24,6 +24,11 @@ final class RaftLog {
     private long cachedBytes;
     private EntryId last;
     private long writtenIndex;
+    /** The last entry that is durable or being flushed in the background. */
+    private long submittedIndex;
+    /** Whether the log has changed since the last blocking write in any other way than by appending commands. */
+    private boolean needsBlockingWrite;
+
     private EntryId installed = EntryId.NONE;
 
     /**
@@ -35,6 +40,7 @@ final class RaftLog {
         memberships = new Memberships(membership);
         last = stored.last();
         writtenIndex = last.index();
+        submittedIndex = writtenIndex;
         firstCachedIndex = last.index() + 1;
         findMemberships(Math.max(lastApplied, membership.revision()));
     }
@@ -126,6 +132,7 @@ final class RaftLog {
         cached.add(entry);
         cachedBytes += entry.sizeBytes();
         last = entry.id();
+        needsBlockingWrite |= entry.kind() == LogEntry.Kind.MEMBERSHIP;
         trackMembership(entry);
     }
 
@@ -154,6 +161,8 @@ final class RaftLog {
         installed = lastIncluded;
         last = lastIncluded;
         writtenIndex = lastIncluded.index();
+        submittedIndex = writtenIndex;
+        needsBlockingWrite = true;
         firstCachedIndex = lastIncluded.index() + 1;
         memberships.truncatedFrom(lastIncluded.index() + 1);
     }
@@ -166,6 +175,8 @@ final class RaftLog {
         memberships.truncatedFrom(index);
         firstCachedIndex = Math.min(firstCachedIndex, index);
         writtenIndex = Math.min(writtenIndex, index - 1);
+        submittedIndex = Math.min(submittedIndex, index - 1);
+        needsBlockingWrite = true;
     }
 
     /**
@@ -201,13 +212,34 @@ final class RaftLog {
         return writtenIndex < lastIndex();
     }
 
-    List<LogEntry> unwritten() {
-        return List.copyOf(cached.subList((int) (writtenIndex + 1 - firstCachedIndex), cached.size()));
+    boolean needsBlockingWrite() {
+        return needsBlockingWrite;
     }
 
-    /** Marks all entries as durable. If the cache is too large, evicts entries up to {@code lastApplied}. */
+    boolean isFlushing() {
+        return writtenIndex < submittedIndex;
+    }
+
+    long submittedIndex() {
+        return submittedIndex;
+    }
+
+    /** Returns the entries that are neither durable nor being flushed. */
+    List<LogEntry> unsubmitted() {
+        return submittedIndex == lastIndex()
+                ? List.of()
+                : List.copyOf(cached.subList((int) (submittedIndex + 1 - firstCachedIndex), cached.size()));
+    }
+
+    /** Records that all entries have been passed to the disk. */
+    void submitted() {
+        submittedIndex = lastIndex();
+        needsBlockingWrite = false;
+    }
+
+    /** Marks the submitted entries as durable. If the cache is too large, evicts entries up to {@code lastApplied}. */
     void written(long lastApplied) {
-        writtenIndex = lastIndex();
+        writtenIndex = submittedIndex;
         memberships.applied(lastApplied);
         if (cachedBytes <= cacheBytesMax) {
             return;

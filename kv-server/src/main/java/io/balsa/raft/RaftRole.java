@@ -49,7 +49,7 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
         // Only a follower needs to react, because it is waiting for the first election.
     }
 
-    /** Called when the write of the last {@link Ready} is durable. */
+    /** Called when a write or a background flush is durable. */
     void written() {}
 
     /**

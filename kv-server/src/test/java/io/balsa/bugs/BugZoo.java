@@ -17,6 +17,7 @@ public final class BugZoo {
         List<Bug> bugs = new ArrayList<>();
         bugs.addAll(elections());
         bugs.addAll(durability());
+        bugs.addAll(FlushBugs.all());
         bugs.addAll(replication());
         bugs.addAll(commits());
         bugs.addAll(reads());
@@ -91,8 +92,8 @@ public final class BugZoo {
                 simulated("votes and acknowledgements are sent before the write", "2", "DurableBeforeSend")
                         .by(
                                 "node/loop/RaftLoop.java",
-                                "        write(ready);\n        send(ready.messagesAfterWrite());",
-                                "        send(ready.messagesAfterWrite());\n        write(ready);"),
+                                "writer.write(ready);\n            send(ready.messagesAfterWrite());",
+                                "send(ready.messagesAfterWrite()); writer.write(ready);"),
                 simulated("a single server responds before writing", "21", "CommittedIsOnAMajority")
                         .by(
                                 new Patch(

@@ -21,8 +21,8 @@ final class FollowerReadBugs {
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
-                                        "sendForRead(leader, new Message.ReadIndex(currentTerm(), id));",
-                                        "peers().forEach(peer -> sendForRead(peer, new Message.ReadIndex(currentTerm(), id)));"),
+                                        "sendAfterWrite(leader, new Message.ReadIndex(currentTerm(), id));",
+                                        "peers().forEach(peer -> sendAfterWrite(peer, new Message.ReadIndex(currentTerm(), id)));"),
                                 new Patch(
                                         "raft/Raft.java",
                                         "message instanceof Message.PreVote ||",

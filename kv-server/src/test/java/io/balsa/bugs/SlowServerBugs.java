@@ -19,12 +19,12 @@ final class SlowServerBugs {
     static List<Bug> all() {
         return List.of(
                 tested("flushes follow each other without a poll", CATEGORY, RESPONSE_TEST)
-                        .by("node/loop/RaftThread.java", "hasMoreWork || flushes || inbox.needsTurn()", "hasMoreWork"),
-                tested("responses wait for the next flush", CATEGORY, RESPONSE_TEST)
                         .by(
                                 "node/loop/RaftThread.java",
-                                "turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS",
-                                "false"),
+                                "hasMoreWork || turn.blocks() || inbox.needsTurn()",
+                                "hasMoreWork"),
+                tested("responses wait for the next flush", CATEGORY, RESPONSE_TEST)
+                        .by("node/loop/RaftThread.java", "turn.blocks() && turn.hasResponses()", "false"),
                 tested("a stalled server reports a logged write as not applied", CATEGORY, STALL_TEST)
                         .by("node/loop/QueuedRequest.java", " && start()", ""),
                 tested(

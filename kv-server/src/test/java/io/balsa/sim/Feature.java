@@ -44,7 +44,9 @@ enum Feature {
     LOG_LOSS,
 
     /** The leader stops applying entries while leases are renewed; see {@link Backlogs}. */
-    BACKLOGS;
+    BACKLOGS,
+    /** Appends are flushed beside the Raft loop; see {@link SimulatedFlushes}. */
+    BACKGROUND_FLUSHES;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -26,7 +26,8 @@ public final class FrozenRuns {
             Map.entry(Feature.LOG_LOSS, 160_000_000L),
             Map.entry(Feature.REVISION_ADVANCE, 160_000_000L),
             Map.entry(Feature.NO_OPERATOR_USER, 160_000_000L),
-            Map.entry(Feature.BACKLOGS, 960_000_000L));
+            Map.entry(Feature.BACKLOGS, 960_000_000L),
+            Map.entry(Feature.BACKGROUND_FLUSHES, 1_100_000_000L));
 
     private FrozenRuns() {}
 

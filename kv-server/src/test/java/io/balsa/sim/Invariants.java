@@ -301,7 +301,8 @@ final class Invariants implements Checks {
         if (onDisk.index() == 0) {
             return;
         }
-        boolean same = raft.isLeader() // A new leader may not have written its no-op entry yet.
+        // A new leader may not have written its no-op entry yet.
+        boolean same = (raft.isLeader() || server.flushes.mayLag())
                 ? raft.contains(onDisk)
                 : raft.lastLog().equals(onDisk);
         require(same, "MemoryMatchesDisk", "%s has %s in memory and %s on disk", server.id, raft.lastLog(), onDisk);

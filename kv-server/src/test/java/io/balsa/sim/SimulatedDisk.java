@@ -21,6 +21,14 @@ final class SimulatedDisk implements Storage {
 
         /** May throw {@link Crash}. */
         void mayCrash(boolean beforeCommit);
+
+        /** Called before each blocking write and each reset. */
+        default void blocks() {}
+
+        /** Starts a background flush, or returns null if the append must block. */
+        default @Nullable Flush startFlush(List<LogEntry> entries) {
+            return null;
+        }
     }
 
     private final Hooks hooks;
@@ -55,34 +63,47 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public void write(@Nullable HardState changed, List<LogEntry> entries) {
+        hooks.blocks();
         hooks.writing(this, changed, entries);
         hooks.mayCrash(true);
         if (changed != null) {
             hardState = changed;
         }
         if (!entries.isEmpty()) {
-            List<LogEntry> replaced = log.subList(offsetOf(entries.get(0).index()), log.size());
-            entriesReplaced += replaced.size();
-            entryBytes -= bytesOf(replaced);
-            replaced.clear();
-            log.addAll(entries);
-            entryBytes += bytesOf(entries);
-            compact(Math.min(compactBefore, entries.get(0).index()));
-            memberships.tailSet(entries.get(0).index(), true).clear();
-            for (LogEntry entry : entries) {
-                if (entry.kind() == LogEntry.Kind.MEMBERSHIP) {
-                    memberships.add(entry.index());
-                }
-            }
+            store(entries);
+            compactUpTo(entries.get(0).index());
         }
         hooks.mayCrash(false);
+    }
+
+    @Override
+    public @Nullable Flush startAppend(List<LogEntry> entries, Runnable onDone) {
+        return hooks.startFlush(entries);
+    }
+
+    /** Makes the entries durable. */
+    void store(List<LogEntry> entries) {
+        List<LogEntry> replaced = log.subList(offsetOf(entries.get(0).index()), log.size());
+        entriesReplaced += replaced.size();
+        entryBytes -= bytesOf(replaced);
+        replaced.clear();
+        log.addAll(entries);
+        entryBytes += bytesOf(entries);
+        memberships.tailSet(entries.get(0).index(), true).clear();
+        for (LogEntry entry : entries) {
+            if (entry.kind() == LogEntry.Kind.MEMBERSHIP) {
+                memberships.add(entry.index());
+            }
+        }
     }
 
     private static long bytesOf(List<LogEntry> entries) {
         return entries.stream().mapToLong(LogEntry::sizeBytes).sum();
     }
 
-    private void compact(long before) {
+    /** Removes some of the entries that are due for compaction and precede {@code index}. */
+    void compactUpTo(long index) {
+        long before = Math.min(compactBefore, index);
         for (int i = 0; i < COMPACTED_PER_WRITE && lastCompacted.index() + 1 < before; i++) {
             LogEntry first = log.remove(0);
             entryBytes -= first.sizeBytes();
@@ -104,6 +125,7 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public void reset(EntryId lastIncluded) {
+        hooks.blocks();
         hooks.mayCrash(true);
         log.clear();
         memberships.clear();

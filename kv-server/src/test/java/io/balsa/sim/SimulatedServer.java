@@ -9,6 +9,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
 import io.balsa.kv.machine.StateHash;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.Storage;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.loop.Compaction;
 import io.balsa.node.loop.Input;
@@ -77,11 +78,13 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     private static final long TICK_MICROS = 10_000;
 
     final NodeId id;
+    final SimulatedFlushes flushes;
     SimulatedDisk disk = new SimulatedDisk(this);
     String directoryId;
     private final Simulation simulation;
     private final SplittableRandom random;
     private final long tickMicros;
+
     private final PauseHistory pauses = new PauseHistory();
     private final TreeMap<Long, Election> savedElections = new TreeMap<>();
     private MemoryState memory = new MemoryState();
@@ -107,6 +110,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 - drift
                 + (simulation.faults.extremeClocks ? 2 * drift * random.nextInt(2) : random.nextLong(2 * drift + 1));
         this.directoryId = directoryId(id, 0);
+        this.flushes = new SimulatedFlushes(simulation, this);
     }
 
     /** Returns the ID of a server's data directory after the given number of wipes. */
@@ -243,6 +247,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         }
         simulation.trace.add(() -> id + " crashes: " + reason);
         process = null;
+        flushes.crash();
         memory = ended.state.memory().crash();
         diverged = durablyDiverged;
         simulation.crashed(this);
@@ -443,6 +448,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 return;
             }
             simulation.checks.turnEnded(this, running, true);
+            flushes.turnEnded();
             simulation.backlogs.turnEnded(this, running);
             running.freeAtMicros = now + turnMicros;
         }
@@ -468,14 +474,34 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     @Override
     public void writing(SimulatedDisk written, @Nullable HardState hardState, List<LogEntry> entries) {
         simulation.checks.writing(this, hardState, entries);
-        long before = turnMicros;
-        turnMicros += 100 + random.nextLong(simulation.diskMicrosMax());
+        turnMicros += flushMicros();
+    }
+
+    /** Picks the duration of a flush, and reports it to the server's speed meter. */
+    long flushMicros() {
+        long micros = 100 + random.nextLong(simulation.diskMicrosMax());
         if (simulation.scheduler.nowMicros() < slowUntilMicros) {
-            turnMicros += slowDiskMicros;
+            micros += slowDiskMicros;
         }
         if (process != null) {
-            process.speed.flushed(simulation.scheduler.nowMicros() * 1_000, (turnMicros - before) * 1_000);
+            process.speed.flushed(simulation.scheduler.nowMicros() * 1_000, micros * 1_000);
         }
+        return micros;
+    }
+
+    /** Extends the current turn to at least the given time. */
+    void blockUntil(long micros) {
+        turnMicros = Math.max(turnMicros, micros - simulation.scheduler.nowMicros());
+    }
+
+    @Override
+    public void blocks() {
+        flushes.blockingWrite();
+    }
+
+    @Override
+    public Storage.@Nullable Flush startFlush(List<LogEntry> entries) {
+        return flushes.start(entries);
     }
 
     @Override

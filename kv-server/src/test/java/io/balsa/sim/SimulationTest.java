@@ -42,6 +42,10 @@ class SimulationTest {
                         "read overtaken by a write",
                         "lost log repaired",
                         "renewal completed early",
+                        "turn during a flush",
+                        "flush awaited",
+                        "flush lost in a crash",
+                        "flush survived a crash",
                         "long key");
     }
 

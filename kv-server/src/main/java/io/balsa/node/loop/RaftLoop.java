@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the Raft core and the state machine to the network, storage and clients. It runs on a single thread in
- * iterations called turns. Inputs that arrive while one turn flushes the log form the next turn's batch. No other
+ * iterations called turns. Entries that arrive during one flush of the log form the batch of the next. No other
  * thread may access the core or the state machine.
  */
 public final class RaftLoop {
@@ -61,6 +61,7 @@ public final class RaftLoop {
     private final Raft raft;
     final KvStateMachine stateMachine;
     private final Storage storage;
+    final LogWriter writer;
     private final Snapshots snapshots;
     private final Compaction compaction;
     private final VoterRecorder voterRecorder;
@@ -128,6 +129,7 @@ public final class RaftLoop {
         this.revisionListener = revisionListener;
         this.observer = observer;
         this.nanoClock = clocks.nanos();
+        this.writer = new LogWriter(raft, disk, observer, nanoClock, timeouts);
         // Long enough for a new leader to commit or overwrite this server's uncommitted entries.
         this.leaderChangeTicks = 2 * timeouts.electionMillisMax() / Timeouts.TICK_MILLIS;
         // Long enough to outlast a brief network interruption.
@@ -162,11 +164,13 @@ public final class RaftLoop {
     }
 
     /**
-     * An iteration of the loop that has yet to write its batch.
+     * An iteration of the loop that has yet to wait for the disk, if it must.
      *
+     * @param isDeferred whether its entries are left to a background flush
+     * @param blocks whether the rest of it waits for the disk
      * @param hasApplied whether it has already applied its committed entries and served its reads
      */
-    record Turn(Ready ready, boolean hasApplied, long startedAtNanos, int inputs) {
+    record Turn(Ready ready, boolean isDeferred, boolean blocks, boolean hasApplied, long startedAtNanos, int inputs) {
 
         /** Returns whether it may have completed requests. */
         boolean hasResponses() {
@@ -174,8 +178,9 @@ public final class RaftLoop {
         }
     }
 
-    /** Runs an iteration up to its disk write. The loop must get no further input before {@link #finishTurn}. */
+    /** Runs an iteration up to any wait for the disk. The loop must get no further input before {@link #finishTurn}. */
     Turn beginTurn(List<Input> inputs) {
+        writer.completeFlushIfDone();
         long startedAt = nanoClock.getAsLong();
         observer.turnBegins(startedAt);
         heardFromLeader = false;
@@ -194,21 +199,30 @@ public final class RaftLoop {
         checkDivergence();
         send(ready.messages());
         install(ready.snapshot());
+        boolean isDeferred = writer.tryDefer(ready);
+        if (isDeferred) {
+            send(raft.deferWrite(ready));
+        }
         // A leader, or a server with pending reads, applies entries before it writes the log, because clients are
         // waiting. Other servers write and acknowledge first, because the leader is waiting.
         boolean appliesFirst = raft.isLeader() || reads.size() > 0;
         if (appliesFirst) {
             applyAndServe(ready);
         }
-        return new Turn(ready, appliesFirst, startedAt, inputs.size());
+        boolean blocks = isDeferred ? writer.isOverdue() : ready.needsWrite() || writer.isFlushing();
+        return new Turn(ready, isDeferred, blocks, appliesFirst, startedAt, inputs.size());
     }
 
     /** Writes the batch, completes the iteration, and returns whether work remains. */
     boolean finishTurn(Turn turn) {
         Ready ready = turn.ready();
-        write(ready);
-        send(ready.messagesAfterWrite());
-        raft.written();
+        if (!turn.isDeferred()) {
+            writer.write(ready);
+            send(ready.messagesAfterWrite());
+            raft.written();
+        } else if (turn.blocks()) {
+            writer.completeFlush();
+        }
         if (!turn.hasApplied()) {
             applyAndServe(ready);
         }
@@ -248,6 +262,7 @@ public final class RaftLoop {
         if (snapshot == null) {
             return;
         }
+        writer.awaitFlush();
         long startedAt = nanoClock.getAsLong();
         applier.clear();
         snapshots.install(snapshot.transfer(), snapshot.lastIncluded());
@@ -304,16 +319,6 @@ public final class RaftLoop {
         }
         reads.serve(stateMachine.lastApplied(), nanoClock.getAsLong());
         lockWaits.respondToChanged();
-    }
-
-    private void write(Ready ready) {
-        if (!ready.needsWrite()) {
-            return;
-        }
-        long startedAt = nanoClock.getAsLong();
-        storage.write(ready.hardState(), ready.entries());
-        observer.committed(nanoClock.getAsLong() - startedAt);
-        voterRecorder.awaitRecorded();
     }
 
     /**
@@ -479,11 +484,6 @@ public final class RaftLoop {
         admission.stop();
         reads.stop();
         lockWaits.rejectAll(Refusal.STOPPING);
-    }
-
-    /** Returns whether this server leads and has entries that a majority has yet to acknowledge. */
-    boolean awaitsAcknowledgements() {
-        return raft.isLeader() && raft.commitIndex() < raft.lastLog().index();
     }
 
     NodeStatus.Leadership leadership() {

@@ -35,19 +35,14 @@ import org.jspecify.annotations.Nullable;
  * Runs the {@link RaftLoop} on the only thread that may access Raft and the state machine. An iteration (turn) runs at
  * each tick and whenever inputs arrive. Other threads submit inputs through a bounded inbox.
  *
- * <p>The thread is an event loop that also serves sockets. It gets control after every flush of the log, so that the
- * next turn sees what has arrived, and before a flush that would delay responses.
+ * <p>The thread is an event loop that also serves sockets. It gets control after every blocking write, so that the
+ * next turn sees what has arrived, and before one that would delay responses.
  *
  * <p>After a violated invariant or a disk failure, the loop's state cannot be trusted. The loop stops, and
  * {@code onFailure} is called to halt the server.
  */
 public final class RaftThread implements Node, Snapshots.Outcomes {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
-
-    /** A flush of at least this duration is worth a short wait for the followers; see {@link #lingerNanos}. */
-    private static final long SLOW_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
-
-    private static final int LINGER_DIVISOR = 12;
 
     /** How long a request to start a leadership transfer may be queued. */
     private static final long TRANSFER_MILLIS_MAX = 5_000;
@@ -65,7 +60,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     // The following fields are used only by the Raft thread.
     private long nextTick = System.nanoTime() + TICK_NANOS;
     private long turnNanos;
-    private long lastFlushNanos;
+
     private boolean hasMoreWork;
 
     /** Whether the next step is already scheduled, so that ticks and wake-ups must not start a turn. */
@@ -92,6 +87,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         this.guard = guard;
         this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
         this.onFailure = onFailure;
+        loop.writer.onFlushDone(() -> inbox.report(woken -> {}));
         this.status = loop.status();
     }
 
@@ -135,11 +131,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             return;
         }
         RaftLoop.Turn turn = loop.beginTurn(inputs);
-        if (turn.ready().hardState() != null) {
-            // A deposed leader must not keep claiming to lead while it stores the new term.
+        if (!turn.ready().transitions().isEmpty()) {
+            // A deposed leader must not keep claiming to lead while it waits for the disk.
             status = status.with(loop.leadership());
         }
-        if (turn.ready().needsWrite() && (turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS)) {
+        if (turn.blocks() && turn.hasResponses()) {
             isYielding = true;
             // The second hop lets connections send what they have written during the poll.
             schedule(() -> thread.execute(() -> run(() -> finish(turn, isTick))), 0);
@@ -166,33 +162,17 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void finish(RaftLoop.Turn turn, boolean isTick) {
-        boolean flushes = turn.ready().needsWrite();
-        long startedAt = System.nanoTime();
         hasMoreWork = loop.finishTurn(turn);
-        long endedAt = System.nanoTime();
-        guard.turnFinished(endedAt);
-        if (flushes) {
-            lastFlushNanos = endedAt - startedAt;
-        }
+        guard.turnFinished(System.nanoTime());
         if (isTick || !turn.ready().transitions().isEmpty()) {
             status = loop.status();
         }
-        isYielding = hasMoreWork || flushes || inbox.needsTurn();
+        isYielding = hasMoreWork || turn.blocks() || inbox.needsTurn();
         if (isYielding) {
-            schedule(this::resume, flushes ? lingerNanos() : 0);
+            schedule(this::resume, 0);
         } else {
             inbox.turnFinished(loop.settledIndex());
         }
-    }
-
-    /**
-     * Returns how long to wait after a flush. Equally slow followers acknowledge just after the leader's own flush. If
-     * the next one had begun by then, their writes would wait for it too.
-     */
-    private long lingerNanos() {
-        return lastFlushNanos >= SLOW_FLUSH_NANOS && !hasMoreWork && loop.awaitsAcknowledgements()
-                ? Math.min(lastFlushNanos / LINGER_DIVISOR, 2 * TICK_NANOS)
-                : 0;
     }
 
     /** Runs a step of the loop and reports any failure, because the executor would only log it. */

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft log: older entries are in LMDB ({@link LogTree}), and the newest in the {@link WriteAheadLog}.
  *
- * <p>A plain append goes to the write-ahead log, which needs one flush of very few pages. Every other write is one
+ * <p>A plain append goes to the write-ahead log, which needs one flush of very few pages. Unless the disk is very
+ * fast, {@link #startAppend} leaves that to the {@link Flusher}. Every other write is one
  * durable LMDB transaction: a change of term or vote, a truncation after a conflict, compaction, or an append that does
  * not fit in the write-ahead log. That transaction also moves the write-ahead log's entries into LMDB.
  * {@link LogPreallocator} extends LMDB's file in advance, because a flush that must also record a new file length takes
@@ -45,6 +47,8 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private final LogPreallocator preallocator;
     private final BulkLoad bulkLoad = new BulkLoad(System::nanoTime);
 
+    private final Flusher flusher = new Flusher();
+    private @Nullable BackgroundAppend appending;
     private long trimTarget;
     private boolean trimDue;
     private volatile long usedBytes;
@@ -237,26 +241,75 @@ public final class LmdbLog implements Storage, AutoCloseable {
         if (newEntries.isEmpty() && (hardState == null || hardState.equals(hardState()))) {
             return;
         }
-        checkNotFailed();
+        checkWritable();
         checkFollows(newEntries);
         long start = System.nanoTime();
         failed = true; // Stays set if the write throws.
         EntryCodec.Head newHead = hardState == null ? tree.head() : tree.head().with(hardState);
-        long bytes;
-        if (newHead.equals(tree.head()) && onlyAppends(newEntries) && !trimDue && suitsWal(newEntries)) {
-            bytes = wal.append(newEntries, tree.head().seal(tree.lastCommit()));
+        if (newHead.equals(tree.head()) && suitsWal(newEntries)) {
+            int bytes = wal.encodeBlock(newEntries, tree.head().seal(tree.lastCommit()));
+            flusher.run(() -> wal.flushBlock(newEntries, bytes));
+            wal.appended(newEntries, bytes);
+            written(System.nanoTime() - start, newEntries, bytes);
         } else {
-            bytes = newEntries.isEmpty() ? 0 : EntryCodec.sizeOf(newEntries);
             commit(newHead, newEntries);
+            written(System.nanoTime() - start, newEntries, newEntries.isEmpty() ? 0 : EntryCodec.sizeOf(newEntries));
         }
+    }
+
+    private void written(long nanos, List<LogEntry> newEntries, long bytes) {
         failed = false;
-        observer.committed(System.nanoTime() - start, newEntries.size(), bytes);
+        observer.committed(nanos, newEntries.size(), bytes);
         bulkLoad.written(newEntries.size(), bytes);
         updateSize();
     }
 
+    @Override
+    public @Nullable Flush startAppend(List<LogEntry> newEntries, Runnable onDone) {
+        return flusher.isSlow() ? appendInBackground(newEntries, onDone) : null;
+    }
+
+    /** Like {@link #startAppend}, however fast the disk is. */
+    @Nullable
+    Flush appendInBackground(List<LogEntry> newEntries, Runnable onDone) {
+        checkOpen();
+        checkWritable();
+        checkFollows(newEntries);
+        appending = suitsWal(newEntries) ? new BackgroundAppend(newEntries, onDone) : null;
+        return appending;
+    }
+
+    private final class BackgroundAppend implements Flush {
+        private final List<LogEntry> entries;
+        private final int bytes;
+        private final CompletableFuture<Long> duration;
+
+        BackgroundAppend(List<LogEntry> entries, Runnable onDone) {
+            this.entries = entries;
+            this.bytes = wal.encodeBlock(entries, tree.head().seal(tree.lastCommit()));
+            this.duration = flusher.start(() -> wal.flushBlock(entries, bytes), onDone);
+        }
+
+        @Override
+        public boolean isDone() {
+            return duration.isDone();
+        }
+
+        @Override
+        public long finish() {
+            appending = null;
+            failed = true; // Stays set if the flush has failed.
+            long nanos = Flusher.await(duration);
+            wal.appended(entries, bytes);
+            written(nanos, entries, bytes);
+            return nanos;
+        }
+    }
+
     private boolean suitsWal(List<LogEntry> newEntries) {
-        return wal.hasCapacityFor(newEntries)
+        return onlyAppends(newEntries)
+                && !trimDue
+                && wal.hasCapacityFor(newEntries)
                 && !(bulkLoad.isActive() && EntryCodec.sizeOf(newEntries) > BULK_WAL_BYTES_MAX);
     }
 
@@ -280,7 +333,9 @@ public final class LmdbLog implements Storage, AutoCloseable {
         trimDue = false;
     }
 
-    private void checkNotFailed() {
+    private void checkWritable() {
+        // Recovery would take a block that follows an incomplete one for corruption.
+        Check.that(appending == null, "the log is written during a flush");
         if (failed) {
             throw new StorageException(file + ": an earlier commit failed, so further commits are rejected");
         }
@@ -317,7 +372,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     @Override
     public void reset(EntryId lastIncluded) {
         checkOpen();
-        checkNotFailed();
+        checkWritable();
         Check.that(
                 lastIncluded.index() > lastCompacted().index(),
                 "the log goes back from %s to %s",
@@ -369,10 +424,14 @@ public final class LmdbLog implements Storage, AutoCloseable {
         }
         closed = true;
         try {
+            if (appending != null) {
+                appending.finish(); // The flush still uses the file and the buffer.
+            }
             if (!failed && !abandoned && !wal.entries().isEmpty()) {
                 commit(tree.head(), List.of());
             }
         } finally {
+            flusher.close();
             tree.close();
             wal.close();
             preallocator.close();

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * therefore empties the file without writing to it. Recovery reads blocks up to the first incomplete one, which is an
  * interrupted append. An incomplete block that is followed by valid ones is corruption.
  *
- * <p>Used only by the log's thread.
+ * <p>Used only by the log's thread, except for {@link #flushBlock}.
  */
 public final class WriteAheadLog implements AutoCloseable {
     /** The page size is fixed by the file format, so that the file can move to a system with a different page size. */
@@ -256,28 +256,35 @@ public final class WriteAheadLog implements AutoCloseable {
                 && end + roundUpToPages((int) bytes) <= endMax;
     }
 
-    /**
-     * Appends entries after the last one, waits until they are durable, and returns their encoded size in bytes.
-     *
-     * @throws StorageException if the disk fails; no further appends are allowed
-     */
-    int append(List<LogEntry> more, EntryCodec.Seal seal) {
+    /** Encodes entries as the next block, and returns its size. {@link #flushBlock} and {@link #appended} must follow. */
+    int encodeBlock(List<LogEntry> more, EntryCodec.Seal seal) {
         int bytes = (int) EntryCodec.sizeOf(more);
         if (block.capacity() < bytes) {
             block = DirectBuffers.replace(block, roundUpToPages(bytes));
         }
-        ByteBuffer target = block.slice(0, bytes);
-        codec.writeBlock(target, more, 0, more.size(), seal);
+        codec.writeBlock(block.slice(0, bytes), more, 0, more.size(), seal);
+        return bytes;
+    }
+
+    /**
+     * Writes the encoded block, and waits until it is durable. It may run on another thread, while the log's thread only reads.
+     *
+     * @throws StorageException if the disk fails; no further appends are allowed
+     */
+    void flushBlock(List<LogEntry> more, int bytes) {
         try {
-            writeFully(file, target.clear(), end);
+            writeFully(file, block.slice(0, bytes), end);
             file.force(false);
         } catch (IOException failure) {
             throw failed(path, "the append of " + more.size() + " entries", failure);
         }
+    }
+
+    /** Adds the entries of the block that is now durable. */
+    void appended(List<LogEntry> more, int bytes) {
         end += roundUpToPages(bytes);
         blockBytes += bytes;
         entries.addAll(more);
-        return bytes;
     }
 
     /** Returns all entries in the file, in order. */

@@ -149,6 +149,12 @@ final class BlockedLoopTest {
     }
 
     @Test
+    void hungBackgroundFlushStallsTheLeaderInTheSameWay() throws InterruptedException {
+        log.defersAppends = true;
+        stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome();
+    }
+
+    @Test
     void stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome() throws InterruptedException {
         lead(SELF, PEER);
         long term = node.status().term();

@@ -15,6 +15,12 @@ class MemoryLog implements Storage {
     volatile @Nullable RuntimeException failure;
     volatile @Nullable Error bug;
 
+    /** Whether appends run in the background. Such a flush ends only if the loop waits for it, or {@link #isFlushDone} is set. */
+    volatile boolean defersAppends;
+
+    volatile boolean isFlushDone;
+    volatile long flushNanos;
+
     @Override
     public HardState hardState() {
         return hardState;
@@ -28,6 +34,26 @@ class MemoryLog implements Storage {
         }
         hardState = newHardState == null ? hardState : newHardState;
         entries.addAll(newEntries);
+    }
+
+    @Override
+    public @Nullable Flush startAppend(List<LogEntry> newEntries, Runnable onDone) {
+        if (!defersAppends) {
+            return null;
+        }
+        isFlushDone = false;
+        return new Flush() {
+            @Override
+            public boolean isDone() {
+                return isFlushDone;
+            }
+
+            @Override
+            public long finish() {
+                write(null, newEntries);
+                return flushNanos;
+            }
+        };
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.balsa.node.Observer;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Timeouts;
-import io.balsa.node.Transport;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
@@ -313,20 +312,6 @@ final class RaftLoopTest {
         }
         turn(leader, RaftLoop::tick);
         assertThat(leader.status().isLeader()).isFalse();
-    }
-
-    @Test
-    void slowFollowerRequestsAReadIndexBeforeItFlushes() {
-        Transport transport = sent ->
-                sent.forEach(envelope -> done.add(envelope.message().getClass().getSimpleName()));
-        RaftLoop follower = TestLoop.of(stateMachine, log, transport, Observer.NONE, SELF, LEADER);
-        turn(follower, appended(1, 0));
-        assertThat(turn(
-                        follower,
-                        loop -> loop.missedTicks(40),
-                        appended(2, 0),
-                        loop -> loop.read(new Query.Get(Key.of("key")), Consistency.LINEARIZABLE, 100, result -> {})))
-                .containsExactly("ReadIndex", "written to 2, applied to 0", "AppendEntriesReply");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.Storage;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
@@ -367,7 +368,12 @@ final class PowerCutTest {
             log.truncateBefore(Math.max(1, log.last().index() - 30));
         }
         Disk before = disk;
-        log.write(newHardState.equals(hardState) ? null : newHardState, appended);
+        Storage.Flush flush = kind >= 12 ? log.appendInBackground(appended, () -> {}) : null;
+        if (flush == null) {
+            log.write(newHardState.equals(hardState) ? null : newHardState, appended);
+        } else {
+            flush.finish();
+        }
         Disk after = content();
         kept.addAll(appended);
 

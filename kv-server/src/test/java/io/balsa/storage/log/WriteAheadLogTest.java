@@ -17,8 +17,10 @@ final class WriteAheadLogTest {
             var entries = List.of(StorageContract.entry(1, 1, "small"));
             for (int round = 0; round < 20; round++) {
                 while (wal.hasCapacityFor(entries)) {
-                    assertThat(wal.append(entries, new EntryCodec.Seal(1, round)))
-                            .isPositive();
+                    int bytes = wal.encodeBlock(entries, new EntryCodec.Seal(1, round));
+                    wal.flushBlock(entries, bytes);
+                    wal.appended(entries, bytes);
+                    assertThat(bytes).isPositive();
                 }
                 counts.add(wal.entries().size());
                 wal.clear();

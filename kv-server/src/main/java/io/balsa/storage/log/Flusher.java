@@ -1,0 +1,60 @@
+package io.balsa.storage.log;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** Runs and times the flushes of the write-ahead log, one at a time, on the caller's thread or on its own. */
+final class Flusher implements AutoCloseable {
+    /** For faster flushes, two thread wake-ups would cost each write more than a blocked thread costs the reads. */
+    private static final long SLOW_NANOS = TimeUnit.MICROSECONDS.toNanos(700);
+
+    private static final int AVERAGED_FLUSHES = 8;
+
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
+        Thread created = new Thread(task, "balsa-flusher");
+        created.setDaemon(true);
+        return created;
+    });
+
+    private long meanNanos;
+
+    /** Returns whether the recent flushes were slow enough for {@link #start}. Call it only between flushes. */
+    boolean isSlow() {
+        return meanNanos >= SLOW_NANOS;
+    }
+
+    /** Runs a flush on this thread, and returns its duration in nanoseconds. */
+    long run(Runnable flush) {
+        long start = System.nanoTime();
+        flush.run();
+        long nanos = System.nanoTime() - start;
+        // The limit keeps one spike from changing the mode.
+        meanNanos += (Math.min(nanos, 3 * SLOW_NANOS) - meanNanos) / AVERAGED_FLUSHES;
+        return nanos;
+    }
+
+    /** Runs a flush in the background. {@code onDone} is called once the result is complete, even after a failure. */
+    CompletableFuture<Long> start(Runnable flush, Runnable onDone) {
+        CompletableFuture<Long> nanos = CompletableFuture.supplyAsync(() -> run(flush), thread);
+        var unused = nanos.whenComplete((result, failure) -> onDone.run());
+        return nanos;
+    }
+
+    /** Waits for a result of {@link #start}, and throws what the flush has thrown. */
+    static long await(CompletableFuture<Long> nanos) {
+        try {
+            return nanos.join();
+        } catch (CompletionException wrapped) {
+            throw wrapped.getCause() instanceof RuntimeException failure ? failure : wrapped;
+        }
+    }
+
+    /** Lets the thread exit. No flush may be in progress. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
