@@ -17,6 +17,7 @@ import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Report;
 import io.balsa.benchmarks.report.Results;
+import io.balsa.process.SlowDisk;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -107,7 +108,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--rounds",
             defaultValue = "5",
-            description = "Number of rounds. Use 0 to run only --fail-over, --growth or --round-trip-ms.")
+            description =
+                    "Number of rounds. Use 0 to run only --fail-over, --growth, --beside-writes or --round-trip-ms.")
     private int rounds;
 
     @Option(
@@ -137,6 +139,17 @@ public final class Compare implements Callable<Integer> {
             description =
                     "Count the round trips per put, get and lock, with this simulated round-trip time between the servers.")
     private int roundTripMillis;
+
+    @Option(
+            names = "--flush-delay-ms",
+            defaultValue = "0",
+            description = "Simulate a slower disk, by adding this time to every flush of every server.")
+    private int flushDelayMillis;
+
+    @Option(
+            names = "--beside-writes",
+            description = "Time gets and puts while other clients write. Requires --flush-delay-ms.")
+    private boolean besideWrites;
 
     @Option(names = "--minutes-max", defaultValue = "180", description = "Time limit after which no new run starts.")
     private int minutesMax;
@@ -228,12 +241,16 @@ public final class Compare implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (together && !rates.isEmpty()) {
-            console.println("--together cannot be combined with --rates.");
+        String conflict = optionConflict();
+        if (conflict != null) {
+            console.println(conflict);
             return EXIT_FAILURE;
         }
         Files.createDirectories(work);
         Results results = new Results();
+        if (flushDelayMillis > 0) {
+            results.note("Every flush has a simulated delay of " + flushDelayMillis + " ms.");
+        }
         List<MeasuredSystem> systems = available(results);
         if (systems.isEmpty()) {
             console.println("There is nothing to measure."
@@ -255,13 +272,9 @@ public final class Compare implements Callable<Integer> {
         } else if (!settings.workloads().isEmpty()) {
             loads.run(() -> report.write(out));
         }
-        if (roundTripMillis > 0) {
-            RoundTrips roundTrips = new RoundTrips(settings, Duration.ofMillis(roundTripMillis), results);
-            for (MeasuredSystem system : settings.systems()) {
-                console.println("round trips: " + system.name());
-                guarded(results, system.name() + ", round trips", () -> roundTrips.run(system));
-                report.write(out);
-            }
+        for (MeasuredSystem system : settings.systems()) {
+            timeCalls(system, settings, results);
+            report.write(out);
         }
         FailOvers failoverRuns = new FailOvers(settings, results, console);
         Growth growing = new Growth(settings, loads, console);
@@ -278,6 +291,32 @@ public final class Compare implements Callable<Integer> {
         report.write(out);
         console.println("Wrote " + out.resolve("RESULTS.md"));
         return results.hasFailed() ? EXIT_FAILURE : 0;
+    }
+
+    private @Nullable String optionConflict() {
+        if (together && !rates.isEmpty()) {
+            return "--together cannot be combined with --rates.";
+        }
+        if (flushDelayMillis < 0) {
+            return "--flush-delay-ms must not be negative.";
+        }
+        if (flushDelayMillis == 0) {
+            return besideWrites ? "--beside-writes requires --flush-delay-ms." : null;
+        }
+        return SlowDisk.unavailable().orElse(null);
+    }
+
+    private void timeCalls(MeasuredSystem system, Settings settings, Results results) throws InterruptedException {
+        if (roundTripMillis > 0) {
+            console.println("round trips: " + system.name());
+            RoundTrips roundTrips = new RoundTrips(settings, Duration.ofMillis(roundTripMillis), results);
+            guarded(results, system.name() + ", round trips", () -> roundTrips.run(system));
+        }
+        if (besideWrites) {
+            console.println("beside writes: " + system.name());
+            BesideWrites calls = new BesideWrites(settings, Duration.ofMillis(flushDelayMillis), results);
+            guarded(results, system.name() + ", beside writes", () -> calls.run(system));
+        }
     }
 
     private void breakLeaders(MeasuredSystem system, FailOvers failoverRuns) throws IOException, InterruptedException {
@@ -338,7 +377,7 @@ public final class Compare implements Callable<Integer> {
             }
             String missing = missing(system);
             if (missing == null) {
-                systems.add(system);
+                systems.add(system.withFlushDelay(Duration.ofMillis(flushDelayMillis)));
             } else if (system.servers() instanceof BalsaServers
                     && system.servers().missing() != null) {
                 results.fail(name + " failed: " + missing);

@@ -1,7 +1,9 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.ServerKind;
+import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.driver.DriverKind;
+import java.time.Duration;
 
 /**
  * A kind of server, combined with one way of accessing it.
@@ -12,6 +14,10 @@ import io.balsa.benchmarks.driver.DriverKind;
 record MeasuredSystem(String name, ServerKind servers, DriverKind driver, boolean usesWrk) {
     MeasuredSystem(String name, ServerKind servers, DriverKind driver) {
         this(name, servers, driver, false);
+    }
+
+    MeasuredSystem withFlushDelay(Duration delay) {
+        return delay.isZero() ? this : new MeasuredSystem(name, new SlowDiskServers(servers, delay), driver, usesWrk);
     }
 
     /**

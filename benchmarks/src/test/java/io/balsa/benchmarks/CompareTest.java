@@ -35,4 +35,13 @@ final class CompareTest {
         assertThat(output.toString(UTF_8)).contains("FAILED: ");
         assertThat(code).isEqualTo(1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"--beside-writes, requires --flush-delay-ms", "--flush-delay-ms=-1, must not be negative"})
+    void rejectsAMissingOrNegativeFlushDelay(String option, String message) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        assertThat(Compare.execute(new PrintStream(output, true, UTF_8), option))
+                .isEqualTo(1);
+        assertThat(output.toString(UTF_8)).contains(message);
+    }
 }

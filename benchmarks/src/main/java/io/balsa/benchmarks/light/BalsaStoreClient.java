@@ -3,6 +3,7 @@ package io.balsa.benchmarks.light;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
+import io.balsa.client.ClientBuilder;
 import io.balsa.client.ElectionInfo;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
@@ -25,8 +26,16 @@ public final class BalsaStoreClient implements StoreClient {
     private CompletableFuture<?> lossReport = new CompletableFuture<>();
 
     public BalsaStoreClient(List<Address> servers, String name, Duration lockTtl) {
-        this.client = BalsaClient.builder()
-                .endpoints(servers.stream().map(Address::clientUrl).toList())
+        this(BalsaClient.builder(), servers, name, lockTtl);
+    }
+
+    /** Returns a client whose overlapping calls are as independent as those of separate applications. */
+    public static BalsaStoreClient withoutBatching(List<Address> servers, String name, Duration lockTtl) {
+        return new BalsaStoreClient(BalsaClient.builder().batching(false), servers, name, lockTtl);
+    }
+
+    private BalsaStoreClient(ClientBuilder builder, List<Address> servers, String name, Duration lockTtl) {
+        this.client = builder.endpoints(servers.stream().map(Address::clientUrl).toList())
                 .discovery(servers.size() > 1)
                 .build();
         this.name = name;

@@ -21,7 +21,10 @@ public interface StoreClient extends AutoCloseable {
     /** Running totals, of which only differences are meaningful. */
     record Leadership(long changes, long transfers) {}
 
-    /** Starts the cache and acquires the lock. Must be called first. */
+    /** Prepares only for puts and gets. Call either this or {@link #start} first. */
+    default void connect() throws Exception {}
+
+    /** Connects, starts the cache and acquires the lock. */
     void start() throws Exception;
 
     /** Writes the key, and returns the revision of the write. */

@@ -42,9 +42,14 @@ public final class ZooKeeperStoreClient implements StoreClient {
     }
 
     @Override
-    public void start() throws Exception {
+    public void connect() throws Exception {
         client.start();
         client.create().orSetData().creatingParentsIfNeeded().forPath(path);
+    }
+
+    @Override
+    public void start() throws Exception {
+        connect();
         cache.start();
         acquire(lock);
     }

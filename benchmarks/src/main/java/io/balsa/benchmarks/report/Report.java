@@ -77,6 +77,11 @@ public final class Report {
                 failures(run -> run.offeredPerSecond() > 0),
                 openLoop());
         section(text, "Round trips per call, with simulated delay between the servers", roundTrips());
+        section(
+                text,
+                "Latency beside writes",
+                Failures.summary(results.besideWrites(), CallLatency::system, CallLatency::failed),
+                besideWrites());
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
         plots.keySet()
@@ -198,6 +203,20 @@ public final class Report {
                     count.call(),
                     Markdown.spread(count.atLeader()),
                     Markdown.spread(count.atFollower()));
+        }
+        return table;
+    }
+
+    private Markdown besideWrites() {
+        Markdown table = Markdown.table("system", "call", "calls", "failed", "p50 ms", "p50 in flushes");
+        for (CallLatency latency : results.besideWrites()) {
+            table.row(
+                    latency.system(),
+                    latency.call(),
+                    Integer.toString(latency.calls()),
+                    Long.toString(latency.failed()),
+                    Markdown.number(latency.millis()),
+                    Markdown.number(latency.millis() / (double) latency.flushMillis()));
         }
         return table;
     }

@@ -13,6 +13,7 @@ public final class Results {
     private final List<ColdStart> coldStarts = new ArrayList<>();
     private final List<Lifecycle> lifecycles = new ArrayList<>();
     private final List<RoundTripCount> roundTrips = new ArrayList<>();
+    private final List<CallLatency> besideWrites = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
 
@@ -34,6 +35,10 @@ public final class Results {
 
     public void add(RoundTripCount count) {
         roundTrips.add(count);
+    }
+
+    public void add(CallLatency latency) {
+        besideWrites.add(latency);
     }
 
     /** Adds a note for the report's reader, such as a skipped system. */
@@ -71,6 +76,10 @@ public final class Results {
 
     public List<RoundTripCount> roundTrips() {
         return List.copyOf(roundTrips);
+    }
+
+    public List<CallLatency> besideWrites() {
+        return List.copyOf(besideWrites);
     }
 
     public List<String> notes() {

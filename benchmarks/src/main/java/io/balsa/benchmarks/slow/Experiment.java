@@ -3,6 +3,7 @@ package io.balsa.benchmarks.slow;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.ServerKind;
+import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.light.LightLoad;
@@ -51,7 +52,8 @@ final class Experiment implements AutoCloseable {
         this.subject = subject;
         this.fault = fault;
         // Intercepting flushes would reduce the full load.
-        ServerKind servers = fault == Fault.FULL_LOAD ? subject.servers() : new SlowDiskServers(subject.servers());
+        ServerKind servers =
+                fault == Fault.FULL_LOAD ? subject.servers() : new SlowDiskServers(subject.servers(), Duration.ZERO);
         this.cluster = Cluster.start(servers, NODES, Tuning.DEFAULT, work);
     }
 

@@ -4,6 +4,7 @@ import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
+import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
 import io.balsa.benchmarks.light.BalsaStoreClient;
@@ -107,7 +108,7 @@ public final class SlowServers implements Callable<Integer> {
 
     /** Runs all trials of a system, and returns false if one was aborted. */
     private boolean measure(Store system, Subject subject) throws InterruptedException {
-        String missing = new SlowDiskServers(subject.servers()).missing();
+        String missing = new SlowDiskServers(subject.servers(), Duration.ZERO).missing();
         if (missing != null) {
             System.err.println("SKIPPED: " + subject.name() + ": " + missing);
             return true;

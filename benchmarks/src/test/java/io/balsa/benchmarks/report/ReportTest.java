@@ -118,4 +118,12 @@ final class ReportTest {
                         "**Operations failed: 6 on balsa.**",
                         "| balsa | put | 500 | 500 | 6 |");
     }
+
+    @Test
+    void latencyBesideWritesIsAlsoGivenInFlushes() {
+        Results results = new Results();
+        results.add(new CallLatency("balsa", "put", 200, 1, 45, 30));
+        assertThat(new Report(results, "", List.of(), List.of()).markdown().replaceAll(" +", " "))
+                .containsSubsequence("Operations failed: 1 on balsa", "| balsa | put | 200 | 1 | 45.0 | 1.50 |");
+    }
 }
