@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.process.Ports;
 import io.balsa.process.TcpProxy;
+import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -27,6 +29,8 @@ final class SmallDiskServer implements AutoCloseable {
     final TcpProxy link;
 
     private final Path disk;
+    private final FailureMonitor monitor;
+    private final List<String> expectedFailures = new ArrayList<>(List.of(FailureMonitor.LOW_SPACE));
 
     SmallDiskServer(Path work, String id, int linkPort, String peers) throws IOException {
         disk = Files.createDirectories(work.resolve(id));
@@ -48,6 +52,16 @@ final class SmallDiskServer implements AutoCloseable {
                 "--advertise-raft=127.0.0.1:" + linkPort,
                 "--peers=" + peers);
         process = new ServerProcess(id, httpPort, ServerProcess.java(), arguments, log);
+        monitor = new FailureMonitor(process);
+    }
+
+    /** Accepts logged errors with these texts for the rest of the run, because damage may be detected much later. */
+    void expectFailures(List<String> texts) {
+        expectedFailures.addAll(texts);
+    }
+
+    void assertNoUnexpectedFailure() throws IOException {
+        assertThat(monitor.poll(expectedFailures)).as("failures of %s", process).isEmpty();
     }
 
     void flipBit(SplittableRandom random) throws IOException {

@@ -7,6 +7,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.HistoryLimits;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.process.Ports;
+import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -66,7 +67,10 @@ final class StorageEnduranceTest {
             do {
                 changeHistory(client, random.split());
                 round(data, random.split());
-                servers.forEach(server -> data.verify(server.process.http()));
+                for (SmallDiskServer server : servers) {
+                    data.verify(server.process.http());
+                    server.assertNoUnexpectedFailure();
+                }
                 count("round passed");
             } while (System.nanoTime() - endNanos < 0);
         } finally {
@@ -143,7 +147,9 @@ final class StorageEnduranceTest {
     }
 
     private void damage(SmallDiskServer victim, Fault fault, SplittableRandom random) throws IOException {
+        victim.expectFailures(FailureMonitor.CORRUPTION);
         if (fault == Fault.DELETED_DIRECTORY) {
+            victim.expectFailures(List.of(" was deleted, moved or replaced"));
             SmallDiskServer.delete(victim.data);
             await().atMost(LocalNode.WAIT_MAX)
                     .until(() ->

@@ -23,6 +23,7 @@ public final class ServerProcess {
     private final File log;
     private @Nullable Process process;
     private @Nullable SlowDisk disk;
+    private final Exits exits = new Exits();
 
     /** Prepares a process that runs {@code balsa server} with these arguments. */
     public ServerProcess(String id, int httpPort, List<String> arguments, Path log) {
@@ -84,6 +85,14 @@ public final class ServerProcess {
         return Files.readString(log.toPath());
     }
 
+    Path log() {
+        return log.toPath();
+    }
+
+    Exits exits() {
+        return exits;
+    }
+
     public String id() {
         return id;
     }
@@ -111,6 +120,7 @@ public final class ServerProcess {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
+        exits.started(process);
     }
 
     /** Adds arguments for later starts. */
@@ -129,17 +139,19 @@ public final class ServerProcess {
 
     /** Sends SIGKILL, and waits for the process to exit. */
     public void kill() {
-        running().destroyForcibly();
+        killAsync();
         awaitExit();
     }
 
     /** Sends SIGKILL without waiting. */
     public void killAsync() {
+        exits.expect(Exits.KILLED);
         running().destroyForcibly();
     }
 
     /** Sends SIGTERM, and returns the exit code. */
     public int terminate() {
+        exits.expect(Exits.TERMINATED);
         running().destroy();
         return awaitExit();
     }

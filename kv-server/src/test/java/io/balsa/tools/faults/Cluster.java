@@ -1,6 +1,7 @@
 package io.balsa.tools.faults;
 
 import io.balsa.process.Ports;
+import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.History;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.KvHttp.Item;
@@ -23,6 +24,9 @@ final class Cluster implements AutoCloseable {
 
     private final Map<ServerProcess, LoopDisk> disks = new LinkedHashMap<>();
     private final Map<ServerProcess, Path> logs = new LinkedHashMap<>();
+    private final Map<ServerProcess, FailureMonitor> monitors = new LinkedHashMap<>();
+    private final Map<ServerProcess, List<String>> expectedFailures = new LinkedHashMap<>();
+    private final List<ServerProcess> damaged = new ArrayList<>();
     private final KvHttp kv = new KvHttp();
     private final History history = new History();
 
@@ -77,6 +81,7 @@ final class Cluster implements AutoCloseable {
         ServerProcess server = new ServerProcess(id, httpPort, java, arguments, log);
         disks.put(server, disk);
         logs.put(server, log);
+        monitors.put(server, new FailureMonitor(server));
     }
 
     /** Waits for a condition, and throws {@link AssertionError} on timeout. */
@@ -123,13 +128,59 @@ final class Cluster implements AutoCloseable {
         return Objects.requireNonNull(disks.get(server));
     }
 
-    List<LoopDisk> disks() {
-        return List.copyOf(disks.values());
-    }
-
     /** Returns the server's output across all of its restarts. */
     String log(ServerProcess server) throws IOException {
         return Files.readString(Objects.requireNonNull(logs.get(server)));
+    }
+
+    /** Accepts the failures of this server that contain one of the texts, until the end of the scenario. */
+    void expectFailures(ServerProcess server, List<String> texts) {
+        expectedFailures.put(server, texts);
+    }
+
+    /** Accepts this server's reports of corruption from now on, because it may detect damage in a later scenario. */
+    void expectCorruption(ServerProcess server) {
+        damaged.add(server);
+    }
+
+    /** Records each unexpected exit or logged error since the last check as a violation. */
+    private void checkFailures() throws IOException {
+        for (ServerProcess server : servers()) {
+            List<String> expected = new ArrayList<>(expectedFailures.getOrDefault(server, List.of()));
+            expected.add(FailureMonitor.LOW_SPACE); // Quarantined stores can also fill these small disks.
+            if (damaged.contains(server)) {
+                expected.addAll(FailureMonitor.CORRUPTION);
+            }
+            for (String failure : monitor(server).poll(expected)) {
+                history.violation(server + " failed: " + failure);
+            }
+        }
+    }
+
+    /** Checks for failures, and cancels {@link #expectFailures}. */
+    void endScenario() throws IOException {
+        checkFailures();
+        expectedFailures.clear();
+    }
+
+    /** Cuts the power of the servers' disks, and sends them SIGKILL. */
+    void cutPower(List<ServerProcess> targets) throws IOException, InterruptedException {
+        checkFailures();
+        LoopDisk.cutPower(targets.stream().map(this::disk).toList());
+        targets.forEach(ServerProcess::killAsync);
+    }
+
+    /** Waits for the servers to exit after {@link #cutPower}, and mounts their disks again. */
+    void restorePower(List<ServerProcess> targets) throws IOException, InterruptedException {
+        for (ServerProcess server : targets) {
+            server.awaitExit();
+            monitor(server).skip(); // Unlike in a real power cut, it has briefly outlived its disk.
+            disk(server).restorePower();
+        }
+    }
+
+    private FailureMonitor monitor(ServerProcess server) {
+        return Objects.requireNonNull(monitors.get(server));
     }
 
     /** Starts all stopped servers, and waits until every server is ready. */

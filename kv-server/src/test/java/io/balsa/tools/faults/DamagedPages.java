@@ -76,6 +76,7 @@ final class DamagedPages implements Scenario {
         trial.load().awaitAcknowledged(50);
         awaitCheckpoint(trial, cluster.disk(victim).data().resolve("state").resolve("data.mdb"));
         victim.kill();
+        cluster.expectCorruption(victim);
         String where = damage(file, damage);
         trial.load().awaitAcknowledged(50);
         int before = cluster.log(victim).length();

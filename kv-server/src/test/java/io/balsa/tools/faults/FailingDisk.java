@@ -53,6 +53,7 @@ final class FailingDisk implements Scenario {
         Cluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(50);
         ServerProcess leader = cluster.awaitLeader();
+        cluster.expectFailures(leader, FaultyServer.STORAGE_HALT);
         FaultyServer faulty = new FaultyServer(trial, leader);
         if (cause == Cause.IO_ERROR) {
             Process tracer = inject(leader, number % 2 == 0 ? "fdatasync" : "pwrite64");

@@ -1,5 +1,6 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.util.List;
@@ -7,6 +8,11 @@ import java.util.List;
 /** Checks how a server reacts to a disk fault. */
 final class FaultyServer {
     private static final int EXIT_HALTED = 70;
+    private static final String HALTED = " halted after a storage failure";
+
+    /** The failures of a server whose disk rejects writes. */
+    static final List<String> STORAGE_HALT = List.of(HALTED, FailureMonitor.exit(EXIT_HALTED));
+
     private static final long STALL_NANOS = 4_000_000_000L;
 
     /** Longer than the client timeout, because all writers may be blocked on this server. */
@@ -61,7 +67,7 @@ final class FaultyServer {
                             : "disk faults: the server stopped appending");
         } else {
             int exit = server.awaitExit();
-            if (exit != EXIT_HALTED || !newOutput().contains(" halted after a storage failure")) {
+            if (exit != EXIT_HALTED || !newOutput().contains(HALTED)) {
                 trial.history().violation("no message: " + server + " exited with code " + exit);
             }
             trial.count("disk faults: the server halted with a message");

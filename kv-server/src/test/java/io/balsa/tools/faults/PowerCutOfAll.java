@@ -1,6 +1,5 @@
 package io.balsa.tools.faults;
 
-import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 
 /** Cuts the power of all servers simultaneously. */
@@ -38,12 +37,8 @@ final class PowerCutOfAll implements Scenario {
             trial.load(LARGE_VALUE_BYTES);
         }
         trial.load().awaitAcknowledged(isLarge ? LARGE_WRITES : 100);
-        LoopDisk.cutPower(cluster.disks());
-        cluster.servers().forEach(ServerProcess::killAsync);
-        cluster.servers().forEach(ServerProcess::awaitExit);
-        for (LoopDisk disk : cluster.disks()) {
-            disk.restorePower();
-        }
+        cluster.cutPower(cluster.servers());
+        cluster.restorePower(cluster.servers());
         if (isLarge) {
             trial.load(Trial.SMALL_VALUE_BYTES);
         }

@@ -40,12 +40,8 @@ final class PowerCutOfOne implements Scenario {
     private static void cutTheLeader(Trial trial) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         ServerProcess leader = cluster.awaitLeader();
-        trial.injectAndMeasure(cluster.othersThan(leader), () -> {
-            LoopDisk.cutPower(List.of(cluster.disk(leader)));
-            leader.killAsync();
-        });
-        leader.awaitExit();
-        cluster.disk(leader).restorePower();
+        trial.injectAndMeasure(cluster.othersThan(leader), () -> cluster.cutPower(List.of(leader)));
+        cluster.restorePower(List.of(leader));
         cluster.startAll();
         trial.count("power cuts of one survived");
     }
@@ -63,12 +59,9 @@ final class PowerCutOfOne implements Scenario {
         trial.load().awaitAcknowledged(50);
         ServerProcess victim = cutLeader ? leader : followers.get(1);
         ServerProcess killed = cutLeader ? followers.get(1) : leader;
-        LoopDisk.cutPower(List.of(cluster.disk(victim)));
-        victim.killAsync();
-        killed.killAsync();
-        victim.awaitExit();
-        killed.awaitExit();
-        cluster.disk(victim).restorePower();
+        cluster.cutPower(List.of(victim));
+        killed.kill();
+        cluster.restorePower(List.of(victim));
         cluster.start(List.of(victim, lagging));
         trial.load().awaitAcknowledged(20);
         // Verify now: after a lost write, the third server could halt on the conflict with its own log.

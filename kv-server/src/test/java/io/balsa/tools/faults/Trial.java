@@ -117,10 +117,11 @@ final class Trial implements AutoCloseable {
         gapsMillis.add((acknowledgedAt.get() - start) / 1e6);
     }
 
-    /** Stops the load, and checks every server against the history. */
+    /** Stops the load, and checks every server against the history and for crashes. */
     void verify() throws IOException, InterruptedException {
         load.stop();
         cluster.verify(cluster.servers());
+        cluster.endScenario();
     }
 
     /** Restarts the load after it was stopped for verification. */

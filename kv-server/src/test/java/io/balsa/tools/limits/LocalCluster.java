@@ -122,15 +122,25 @@ final class LocalCluster {
 
     /** Returns the largest resident memory of a server, without file mappings, which the kernel reclaims. Throws if one has exited. */
     long residentMebibytes() {
-        long largest = 0;
-        for (int i = 1; i <= SIZE; i++) {
-            try {
-                largest = Math.max(largest, number(Files.readString(process(i).resolve("status")), "RssAnon:"));
-            } catch (IOException | IllegalStateException gone) {
-                throw new IllegalStateException("n" + i + " has exited", gone);
-            }
+        return IntStream.rangeClosed(1, SIZE)
+                .mapToLong(this::residentMebibytes)
+                .max()
+                .orElseThrow();
+    }
+
+    private long residentMebibytes(int server) {
+        try {
+            return number(Files.readString(process(server).resolve("status")), "RssAnon:") >> 10;
+        } catch (IOException | IllegalStateException gone) {
+            throw new IllegalStateException("n" + server + " has exited", gone);
         }
-        return largest >> 10;
+    }
+
+    /** Throws if a server has exited, unless the script has stopped it, which deletes its pid file. */
+    void requireNoExit() {
+        IntStream.rangeClosed(1, SIZE)
+                .filter(server -> Files.exists(directory(server).resolve("pid")))
+                .forEach(this::residentMebibytes);
     }
 
     /** Returns the CPU time of all servers' threads that are still running, except those of the JIT compiler. */

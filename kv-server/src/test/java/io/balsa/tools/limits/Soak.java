@@ -73,6 +73,7 @@ public final class Soak {
     private void restartAsLeader(BalsaClient client, int number) throws Exception {
         String server = "n" + (2 + number % 2);
         transferLeadership(client, server);
+        cluster.requireNoExit(); // The restart would hide it.
         if (number % 4 < 2) {
             runScript("kill", server);
         }
