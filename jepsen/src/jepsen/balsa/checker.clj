@@ -46,14 +46,13 @@
 
 (defn faults
   "Unknown unless each kind of fault that was asked for is shown to have happened, and the cluster is whole at the end."
-  [{:keys [faults cut-short ended-by-themselves]} history]
+  [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))
         missing (for [[fault steps] faults :when (not-any? shown steps)] fault)
         errors (keep :error done)]
-    (cond-> {:valid? (if (or (seq missing) (seq errors) cut-short (seq ended-by-themselves)) :unknown true)
+    (cond-> {:valid? (if (or (seq missing) (seq errors) cut-short) :unknown true)
              :shown (frequencies (map :f (filter (comp seq :proof) done)))}
       (seq missing) (assoc :not-shown (vec missing))
       (seq errors) (assoc :errors (vec errors))
-      cut-short (assoc :cut-short cut-short)
-      (seq ended-by-themselves) (assoc :ended-by-themselves (vec ended-by-themselves)))))
+      cut-short (assoc :cut-short cut-short))))

@@ -5,6 +5,7 @@
             [jepsen.balsa.availability :as availability]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
+            [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.flushes :as flushes]
@@ -94,6 +95,7 @@
   "Whether there is enough in the history for a verdict."
   [{:keys [enough] :as test} history]
   (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults
+                                                     :crashes crashes/checker
                                                      :liveness liveness/checker, :attribution attribution/checker}
                                               enough (assoc :workload enough)))
                            test history))))
@@ -110,7 +112,8 @@
         (while (not (or (passed? (+ time-limit more-time))
                         (and (passed? time-limit) (shows-enough? test @history))
                         (over? @history)))
-          (Thread/sleep 1000))
+          (Thread/sleep 1000)
+          (crashes/record! test))
         (finally (reset! ended true))))
     #(not @ended)))
 
@@ -173,6 +176,7 @@
   "The verdict on a history, with all that its checkers say."
   [{:keys [checker] :as test} history]
   ((checker/compose {:workload checker
+                     :crashes crashes/checker
                      :stats checker/stats
                      :errors checker/errors
                      :availability availability/checker
@@ -204,17 +208,20 @@
     (.addShutdownHook (Runtime/getRuntime) teardown)
     (try
       (progress/log! test (str "start " (count nodes) " server(s) for the " (:workload test) " workload"))
-      (run! #(db/start! test %) nodes)
+      (doseq [node nodes]
+        (crashes/monitor! test node (db/process test node))
+        (db/start! test node))
       (let [cut-short (with-clients test #(run-all! test %))
+            _ (crashes/record! test)
             history @(:history test)
-            test (assoc test :cut-short cut-short, :ended-by-themselves (vec (db/ended-by-themselves test)))]
+            test (assoc test :cut-short cut-short)]
         (progress/log! test "check the history")
         (history/write! (io/file dir "history.edn") history)
-        (when (seq history) ; A server may have ended before anybody asked anything.
+        (when (seq (history/client-ops history)) ; A server may have ended before anybody asked anything.
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :etcd :jar :lasting :seed :cut-short :ended-by-themselves]))
+                                                   :via :etcd :jar :lasting :seed :cut-short]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

@@ -5,6 +5,7 @@
             [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
+            [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.kv :as kv]
@@ -28,6 +29,7 @@
      :down (atom #{})
      :away (atom {})
      :counted (atom {})
+     :monitors (atom {})
      :impaired-disks (atom {})
      :removal-in-doubt? (atom false)
      :room (Semaphore. 2 true)
@@ -87,11 +89,12 @@
        last
        :node))
 
-(defn ended-by-themselves
+(defn- ended-by-themselves
   "The nodes whose processes have ended though nobody killed them."
   [test]
-  (let [down @(get-in test [:db :down])]
-    (remove #(or (down %) (alive? test %)) (:nodes test))))
+  (let [down (get-in test [:db :down])]
+    ;; Another fault may start or kill the node between two of these checks.
+    (remove #(or (@down %) (alive? test %) (@down %)) (:nodes test))))
 
 (defn- last-words
   "The last line that a node's server has logged, but for those of a stack trace."
@@ -198,6 +201,7 @@
   "Starts the node on an empty disk as a server that waits to be taken into the cluster."
   [test node]
   (let [joining (launch/server test (get-in test [:db :net]) node ["--join"])]
+    (crashes/monitor! test node joining)
     (swap! (get-in test [:db :processes]) assoc node joining)
     (start! test node)))
 

@@ -6,6 +6,7 @@
   :proof is what shows that it happened; without, nobody knows what the run has shown."
   (:require [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
+            [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.net :as net]
@@ -180,7 +181,11 @@
 
 (defmethod invoke! :cut-power [test op]
   (let [nodes (:nodes test)
-        dark (disk/cut-power! (:disks test))]
-    (run! #(db/kill! test %) nodes)
+        ;; Unlike in a real power cut, the servers briefly outlive their disks.
+        dark (crashes/ignoring test (fn []
+                                      (let [dark (disk/cut-power! (:disks test))]
+                                        (swap! (get-in test [:db :down]) into nodes)
+                                        (run! #(db/kill! test %) nodes)
+                                        dark)))]
     (disk/restore-power! (:disks test))
     (assoc op :value nodes :proof (zipmap dark (repeat :nothing-written)))))

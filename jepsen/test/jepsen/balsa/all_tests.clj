@@ -10,6 +10,7 @@
             [jepsen.balsa.client-lock-test]
             [jepsen.balsa.controls-test]
             [jepsen.balsa.counterexample-test]
+            [jepsen.balsa.crashes-test]
             [jepsen.balsa.etcd-test]
             [jepsen.balsa.expiry-test]
             [jepsen.balsa.health-test]

@@ -30,7 +30,6 @@
     (is (= true (verdict {} (kill {"n1" :dead}))))
     (is (= :unknown (verdict {} (kill {}))))
     (is (= :unknown (verdict {} [])))
-    (is (= :unknown (verdict {:ended-by-themselves ["n2"]} (kill {"n1" :dead}))))
     (is (= :unknown (verdict {} (conj (kill {"n1" :dead}) {:process :nemesis, :done? true, :f :start, :error "no"}))))
     (is (= true (verdict {:faults {}} [])))))
 

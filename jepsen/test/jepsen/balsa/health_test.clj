@@ -92,7 +92,7 @@
     {} (take 1 (step 1 :rolling-restart {}))
     {} (for [t [9 18 27]] {:process :observer, :f :machine-stall, :since (nanos (- t 2)), :time (nanos t)})
     {:net "proxies", :faults {:member []}} (cut "n2" "n3")
-    {:ended-by-themselves ["n1"]} []))
+    {} [{:process :observer, :f :server-failure, :time 0}]))
 
 (deftest short-timeouts-do-not-prove-an-outage
   (is (= [true 0] (summary (liveness/checker {} (run (map #(dissoc % :patient?) outage)))))))

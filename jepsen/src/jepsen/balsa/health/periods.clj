@@ -5,7 +5,8 @@
     :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting
     :cuts         the links that are cut
     :epoch        equal for consecutive periods if the servers that are healthy in both were also healthy in between"
-  (:require [jepsen.balsa.flushes :as flushes]
+  (:require [jepsen.balsa.crashes :as crashes]
+            [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.history :as history]))
 
 (def second-nanos 1000000000)
@@ -49,8 +50,8 @@
 
 (defn- certain?
   "Returns whether a state can be judged. Cuts are unreliable if servers rejoin, because those bypass the proxies."
-  [{:keys [ended-by-themselves faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
-  (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?) (empty? ended-by-themselves)
+  [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
+  (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
 
 (defn probes
@@ -59,11 +60,12 @@
   (remove #(= :never-ended (:error %)) (history/completions (filter #(= :probe (:f %)) history))))
 
 (defn periods
-  "Returns the periods, up to the start of the last probe."
+  "Returns the periods, up to the start of the last probe. There are none if a server has failed."
   [test history]
   (let [last-probe (reduce max 0 (for [{:keys [f type time]} history :when (and (= :probe f) (= :invoke type))] time))
         changes (take-while #(< (:time %) last-probe) (events history))
-        states (rest (reductions advance {:steps 0, :stalls 0, :epoch 0, :cuts #{}, :responded #{}} changes))
+        initial {:steps 0, :stalls 0, :epoch 0, :cuts #{}, :responded #{}, :failed? (seq (crashes/failures history))}
+        states (rest (reductions advance initial changes))
         spans (partition 2 1 (concat (map :time changes) [last-probe]))]
     (for [[{:keys [cuts epoch responded servers] :as state} [start end]] (map vector states spans)
           :when (certain? test state)]

@@ -1,0 +1,47 @@
+(ns jepsen.balsa.crashes
+  "Fails a run in which a server exited without the nemesis, or logged an error or a stack trace. Balsa halts on a broken
+  invariant, and clients cannot distinguish that from a kill."
+  (:require [jepsen.balsa.history :as history])
+  (:import (io.balsa.testkit FailureMonitor)))
+
+(def ^:private examples-max 10)
+
+(defn record!
+  "Adds the servers' new failures to the history."
+  [{:keys [db history]}]
+  (locking (:monitors db)
+    (doseq [[node ^FailureMonitor monitor] @(:monitors db), failure (.poll monitor [])]
+      (history/record! history {:process :observer, :type :info, :f :server-failure, :node node, :value failure}))))
+
+(defn monitor!
+  "Monitors a node's server in place of its previous one, if it had any."
+  [{:keys [db] :as test} node server]
+  (record! test)
+  (swap! (:monitors db) assoc node (FailureMonitor. server)))
+
+(defn ignoring
+  "Returns (f), and ignores the failures that occur meanwhile."
+  [{:keys [db] :as test} f]
+  (locking (:monitors db)
+    (record! test)
+    (let [result (f)]
+      (run! FailureMonitor/.skip (vals @(:monitors db)))
+      result)))
+
+(defn failures
+  "Returns the recorded failures, each as [node description]."
+  [history]
+  (for [{:keys [f node value]} history :when (= :server-failure f)]
+    [node value]))
+
+(defn verdict
+  "Returns the result for these failures."
+  [found]
+  (if (seq found)
+    {:valid? false, :count (count found), :failures (vec (take examples-max found))}
+    {:valid? true}))
+
+(defn checker
+  "Invalid if a server has failed."
+  [_test history]
+  (verdict (failures history)))
