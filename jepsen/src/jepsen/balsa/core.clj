@@ -8,6 +8,7 @@
             [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.health.attribution :as attribution]
             [jepsen.balsa.health.liveness :as liveness]
@@ -27,10 +28,6 @@
             [jepsen.balsa.schedule :as schedule]
             [jepsen.balsa.timeline :as timeline])
   (:import (clojure.lang ExceptionInfo)))
-
-(def ^:private more-time-max-s
-  "How much longer than asked a run may take on a slow machine, until it has shown something."
-  120)
 
 (def ^:private patience-at-the-end-ms 30000)
 
@@ -89,13 +86,13 @@
   "One thread's part of the last operations. Nothing is broken any more, so each may take its time."
   [{:keys [concurrency] :as test} ops client thread process]
   (binding [kv/*timeout-ms* patience-at-the-end-ms]
-    (reduce #(invoke! test client %1 %2) process (take-nth concurrency (drop thread (force ops))))))
+    (reduce #(invoke! test client %1 (assoc %2 :final? true)) process (take-nth concurrency (drop thread (force ops))))))
 
 (defn- shows-enough?
   "Whether there is enough in the history for a verdict."
   [{:keys [enough] :as test} history]
   (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults
-                                                     :crashes crashes/checker
+                                                     :crashes crashes/checker, :evidence evidence/checker
                                                      :liveness liveness/checker, :attribution attribution/checker}
                                               enough (assoc :workload enough)))
                            test history))))
@@ -103,7 +100,7 @@
 (defn- running
   "A function that says whether the run goes on: until its time is over, and longer if it has shown too little by then, as on
   a busy machine. It ends early when (over? history) holds, if the test has such a function."
-  [{:keys [time-limit more-time history over?] :or {more-time more-time-max-s, over? (constantly false)} :as test}]
+  [{:keys [time-limit more-time history over?] :or {more-time evidence/more-time-max-s, over? (constantly false)} :as test}]
   (let [start (System/currentTimeMillis)
         passed? #(< (+ start (* 1000 %)) (System/currentTimeMillis))
         ended (atom false)]
@@ -177,6 +174,7 @@
   [{:keys [checker] :as test} history]
   ((checker/compose {:workload checker
                      :crashes crashes/checker
+                     :evidence evidence/checker
                      :stats checker/stats
                      :errors checker/errors
                      :availability availability/checker

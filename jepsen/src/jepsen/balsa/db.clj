@@ -79,15 +79,19 @@
       ((:status test native-status) (url test node)))
     (catch IOException _ nil)))
 
-(defn leader
-  "The node that leads, by its own account; of two that do, the one with the greater term. Nil when none does."
+(defn leader-status
+  "Returns the status and :node of the server that claims to lead in the latest term, or nil."
   [test]
   (->> (:nodes test)
        (pmap (fn [node] (assoc (status test node) :node node)))
        (filter #(= "leader" (:role %)))
        (sort-by :term)
-       last
-       :node))
+       last))
+
+(defn leader
+  "Returns the node that leads, or nil."
+  [test]
+  (:node (leader-status test)))
 
 (defn- ended-by-themselves
   "The nodes whose processes have ended though nobody killed them."

@@ -37,11 +37,11 @@
 
 (defn targets
   "The nodes that a fault is aimed at: the leader, a minority, a majority, or any one. Only such as run."
-  [{:keys [nodes] :as test}]
+  [{:keys [nodes] :as test} {:keys [at-leader?]}]
   (let [majority (inc (quot (count nodes) 2))
         order (random/shuffled nodes)]
     (filterv #(db/alive? test %)
-             (case (random/one-of [:leader :leader :minority :majority :one])
+             (case (if at-leader? :leader (random/one-of [:leader :leader :minority :majority :one]))
                :leader [(or (db/leader test) (first order))]
                :minority (take (max 1 (- (count nodes) majority)) order)
                :majority (take majority order)
@@ -91,7 +91,7 @@
   (assoc op :value nodes :proof (proofs :dead #(not (db/alive? test %)) nodes)))
 
 (defmethod invoke! :kill [test op]
-  (kill! test op (targets test)))
+  (kill! test op (targets test op)))
 
 (defmethod invoke! :kill-all [test op]
   (kill! test op (:nodes test)))
@@ -110,7 +110,7 @@
   op)
 
 (defmethod invoke! :pause [test op]
-  (let [nodes (filterv #(signals/pause! (db/process test %)) (targets test))]
+  (let [nodes (filterv #(signals/pause! (db/process test %)) (targets test op))]
     (assoc op :value nodes :proof (proofs :stopped #(stops? (.pid (db/process test %))) nodes))))
 
 (defmethod invoke! :resume [test op]
@@ -145,7 +145,10 @@
     (assoc op :value [before after] :proof (when (and after (not= before after)) {after :leads}))))
 
 (defmethod invoke! :start-partition [test op]
-  (let [[shape cuts] (net/partition-of test (or (db/leader test) (random/one-of (:nodes test))))]
+  (let [leader (or (db/leader test) (random/one-of (:nodes test)))
+        [shape cuts] (if (:at-leader? op)
+                       [:leader-alone (net/isolate leader (:nodes test))]
+                       (net/partition-of test leader))]
     (doseq [[from to] cuts]
       (net/cut! (net-of test) from to))
     (assoc op :value [shape (vec (sort cuts))])))
@@ -167,7 +170,7 @@
 
 (defmethod invoke! :turn-clocks [test op]
   (let [offset (str (random/one-of "+-") (random/one-of [10 60 3600 1000000]) (random/one-of [" x1" " x2" " x0.5"]))
-        nodes (targets test)]
+        nodes (targets test nil)]
     (run! #(clock/turn! test % offset) nodes)
     (assoc op :value [offset nodes])))
 

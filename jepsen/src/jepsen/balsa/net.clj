@@ -20,7 +20,7 @@
   [these those]
   (set (for [a these, b those, cut [[a b] [b a]]] cut)))
 
-(defn- isolate
+(defn isolate
   "One node alone."
   [node nodes]
   (between [node] (remove #{node} nodes)))

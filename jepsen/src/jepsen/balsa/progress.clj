@@ -24,12 +24,18 @@
 
 (def ^:private linearizable-workloads #{"register" "batch" "lease-read" "member" "etcd-register"})
 
+(defn- counted
+  "Returns a number with its noun."
+  [n noun]
+  (str n " " noun (when (not= 1 n) "s")))
+
 (defn verdict
-  "Returns a sentence that states the result of a run."
-  [{:keys [workload faults seed]} {:keys [valid? stats] :as results}]
-  (let [operations (reduce + (mapcat vals (vals (:by-f stats))))
-        subject (str "the history of " operations " " workload " operations "
-                     (if (seq faults) (str "under " (str/join " and " (map name (keys faults))) " faults") "without faults"))
+  "Returns a sentence that states the result of a run, and its evidence."
+  [{:keys [workload faults seed]} {:keys [valid? evidence] :as results}]
+  (let [subject (str "the history of " (counted (:successes evidence) (str "successful " workload " operation"))
+                     ", " (counted (:faults evidence) "fault")
+                     (when (seq faults) (str " (" (str/join ", " (map name (keys faults))) ")"))
+                     " and " (counted (:leader-changes evidence) "leader change"))
         checks (str/join ", " (sort (for [[check result] results :when (= valid? (:valid? result))] (name check))))]
     (str (case valid?
            true (str "Valid: " subject (if (linearizable-workloads workload) " is linearizable" " has no anomalies"))

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.schedule
   "Decides when faults begin and end, and records their steps."
   (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.health.observer :as observer]
             [jepsen.balsa.history :as history]
@@ -52,6 +53,12 @@
   (when (and (even? round) (or lasting (flushes/faults fault)))
     (quot round 2)))
 
+(defn- at-leader?
+  "Whether a fault that has its room must hit the leader: until that has changed, each one that begins alone does."
+  [{:keys [db history]} lasting]
+  (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
+       (empty? (evidence/leader-changes @history))))
+
 (defn run-fault!
   "Begins and ends one kind of fault, again and again, until (running?) is false. Two kinds at most are on at a time, and
   neither makes room for a third one before clients are served."
@@ -69,7 +76,9 @@
       (.acquire room permits)
       (let [refused? (try
                        (when (running?)
-                         (let [step (cond-> {:f begin} lasting (assoc :lasting lasting))
+                         (let [step (cond-> {:f begin}
+                                      lasting (assoc :lasting lasting)
+                                      (at-leader? test lasting) (assoc :at-leader? true))
                                refused? (= :refused (:value (apply! test fault step)))]
                            (when end
                              (when-not refused?

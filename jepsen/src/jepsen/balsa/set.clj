@@ -15,6 +15,7 @@
 (def ^:private attempts-max 10)
 (def ^:private elements-per-set 500)
 (def ^:private reads-per-backup 50)
+(def ^:private reads-per-first-backup 3)
 
 (defn- set-of
   "The set that an element belongs to."
@@ -27,7 +28,7 @@
   (when-not (str/blank? value)
     (map parse-long (str/split value #" "))))
 
-(defrecord SetClient [server]
+(defrecord SetClient [server backed-up?]
   client/Client
   (open! [client test node]
     (assoc client :server (db/url test node)))
@@ -46,6 +47,8 @@
                                                 (filter #(str/starts-with? (key %) alone-prefix) saved)
                                                 (kv/scan server alone-prefix))))
                   together (elements (if saved (saved (str "set" s)) (:found (kv/get server (str "set" s)))))]
+              (when saved
+                (reset! backed-up? true))
               (assoc op :type :ok :value [s (vec (concat together alone))])))))
 
 (defn- judge-read
@@ -67,7 +70,10 @@
         of-type (fn [type] (filter #(= type (:type %)) adds))
         acknowledged (update-vals (group-by (comp set-of :value) (of-type :ok)) #(map (juxt :value :index) %))
         possible (set (map :value (concat (of-type :ok) (of-type :info))))
-        wrong (remove #(every? empty? (vals %)) (map #(judge-read acknowledged possible %) reads))
+        wrong (for [read reads
+                    :let [found (judge-read acknowledged possible read)]
+                    :when (some seq (vals found))]
+                (merge found (select-keys read [:backup?])))
         last-read (reduce (fn [last-read {[s] :value, :keys [invoked]}]
                             (update last-read s (fnil max -1) (:index invoked)))
                           {} reads)]
@@ -76,26 +82,35 @@
                        (every? (fn [[s added]] (every? #(< (second %) (last-read s -1)) added)) acknowledged) true
                        :else :unknown)
              :acknowledged (count (of-type :ok))
-             :reads (count reads)
-             :backups (count (filter :backup? reads))}
+             :reads (count reads)}
+      (some :backup? wrong) (assoc :wrong-backups (count (filter :backup? wrong)))
       (seq wrong) (assoc :wrong-reads (count wrong), :first-wrong (first wrong)))))
 
+(defn check-backups
+  "Unknown unless a backup succeeded. check-set judges its contents."
+  [_test history]
+  (let [taken (count (filter #(and (:backup? %) (= :ok (:type %))) history))]
+    (checker/verdict (pos? taken) {:count taken} {})))
+
 (defn- generator
-  "Elements, each once, and now and then a read."
-  [element]
+  "Elements, each once, and now and then a read. Backups are frequent until one has succeeded, because a run needs one."
+  [element backed-up?]
   (fn [_test _ctx]
     (case (int (random/below 10))
-      0 {:f :read, :value [(set-of @element) nil], :backup? (zero? (mod (inc @element) reads-per-backup))}
+      0 {:f :read, :value [(set-of @element) nil]
+         :backup? (zero? (random/below (if @backed-up? reads-per-backup reads-per-first-backup)))}
       (1 2 3) {:f :add, :value (swap! element inc)}
       {:f :create, :value (swap! element inc)})))
 
 (defn workload
   "At the end each set is read a few times, and the last one also from a backup."
   [{:keys [nodes]}]
-  (let [element (atom 0)]
-    {:client (->SetClient nil)
-     :generator (generator element)
-     :checker (checker/compose {:set check-set, :linearizable linearizable/checker})
+  (let [element (atom 0)
+        backed-up? (atom false)]
+    {:client (->SetClient nil backed-up?)
+     :generator (generator element backed-up?)
+     :enough check-backups
+     :checker (checker/compose {:set check-set, :backups check-backups, :linearizable linearizable/checker})
      :final-generator (delay (cons {:f :read, :value [(set-of @element) nil], :backup? true}
                                    (for [s (range (inc (set-of @element))), _ nodes]
                                      {:f :read, :value [s nil]})))}))

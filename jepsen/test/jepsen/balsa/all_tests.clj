@@ -12,6 +12,7 @@
             [jepsen.balsa.counterexample-test]
             [jepsen.balsa.crashes-test]
             [jepsen.balsa.etcd-test]
+            [jepsen.balsa.evidence-test]
             [jepsen.balsa.expiry-test]
             [jepsen.balsa.health-test]
             [jepsen.balsa.idempotency-test]

@@ -12,13 +12,14 @@
     "start partition: failed with timeout" {:f :start-partition, :error "timeout"}))
 
 (deftest the-verdict-claims-only-what-was-checked
-  (are [workload valid? text]
-       (= text (progress/verdict {:workload workload, :faults {:kill []}, :seed 7}
-                                 {:valid? valid?
-                                  :workload {:valid? valid?}
-                                  :stats {:valid? true, :by-f {:read {:ok 10, :fail 1, :info 1}}}}))
-    "register" true "Valid: the history of 12 register operations under kill faults is linearizable (--seed 7)."
-    "stale" true "Valid: the history of 12 stale operations under kill faults has no anomalies (--seed 7)."
-    "set" false "INVALID: the history of 12 set operations under kill faults fails these checks: workload (--seed 7)."
-    "set" :unknown
-    "Unknown: the history of 12 set operations under kill faults leaves these checks inconclusive: workload (--seed 7)."))
+  (are [workload valid? start end]
+       (= (str start ": the history of 10 successful " workload " operations, 2 faults (kill) and 1 leader change "
+               end " (--seed 7).")
+          (progress/verdict {:workload workload, :faults {:kill []}, :seed 7}
+                            {:valid? valid?
+                             :workload {:valid? valid?}
+                             :evidence {:valid? true, :successes 10, :faults 2, :leader-changes 1}}))
+    "register" true "Valid" "is linearizable"
+    "stale" true "Valid" "has no anomalies"
+    "set" false "INVALID" "fails these checks: workload"
+    "set" :unknown "Unknown" "leaves these checks inconclusive: workload"))

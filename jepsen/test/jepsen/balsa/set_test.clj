@@ -1,6 +1,7 @@
 (ns jepsen.balsa.set-test
   "Small histories of a set, each with its verdict."
-  (:require [clojure.test :refer [are deftest]]
+  (:require [clojure.test :refer [are deftest is]]
+            [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.set :as set]))
 
 (defn- history
@@ -32,3 +33,9 @@
     false [[:add 1 :ok] [:read [1 1] :ok]]
     ;; Of another set, which was not read.
     :unknown [[:add 1 :ok] [:add 777 :ok] [:read [1] :ok]]))
+
+(deftest a-backup-must-succeed-and-be-current
+  (let [backup (fn [type] [type :read [0 []] {:backup? true}])]
+    (is (= :unknown (:valid? (set/check-backups {} (in-turn [:ok :read [0 []]] (backup :fail))))))
+    (is (true? (:valid? (set/check-backups {} (in-turn (backup :ok))))))
+    (is (= 1 (:wrong-backups (set/check-set {} (in-turn [:ok :add 1] (backup :ok) [:ok :read [0 []]])))))))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.health.observer
-  "Records the evidence for the liveness and attribution checkers: the true state of the servers, the health that they
-  report, and stalls of the machine."
+  "Records what the checkers need beyond the clients' operations: the true state of the servers, the health that they
+  report, their leaders, and stalls of the machine."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [jepsen.balsa.db :as db]
@@ -14,6 +14,7 @@
            (java.time Duration)))
 
 (def ^:private report-interval-ms 700)
+(def ^:private leader-interval-ms 300)
 (def ^:private flush-interval-ms 250)
 (def ^:private stall-ms 1000)
 
@@ -64,6 +65,23 @@
         (history/record! history (assoc observation :f :health :node node :pid pid :value health))))
     (Thread/sleep (long report-interval-ms))))
 
+(defn- record-leader!
+  "Records the leader with this status if its term is later than the known one. Returns the later term."
+  [{:keys [history]} known-term {:keys [node term]}]
+  (if (and term (< known-term term))
+    (:leader-term (history/record! history (assoc observation :f :leader :node node :leader-term term)))
+    known-term))
+
+(defn- follow-leaders!
+  "Records the current leader, and returns a future that records its successors until the run ends."
+  [test running?]
+  (let [first-term (record-leader! test -1 (db/await! test "a leader" #(db/leader-status test)))]
+    (future
+      (loop [term first-term]
+        (when (running?)
+          (Thread/sleep (long leader-interval-ms))
+          (recur (record-leader! test term (db/leader-status test))))))))
+
 (defn- detect-stalls!
   "Sleeps and flushes a file in turn, and records when that takes too long. The servers share this CPU and disk."
   [{:keys [dir history]} running?]
@@ -83,4 +101,5 @@
   [{:keys [nodes] :as test} running?]
   (record-with-servers! test (assoc observation :f :initial-state))
   (conj (mapv #(future (poll! test % running?)) nodes)
+        (follow-leaders! test running?)
         (future (detect-stalls! test running?))))

@@ -18,7 +18,7 @@
     (let [leader (or (db/leader-soon test) (first nodes))
           followers (seq (remove #{leader} nodes))]
       [(if (and followers (odd? lasting)) (random/one-of followers) leader)])
-    (random/one-of [nodes (nemesis/targets test)])))
+    (random/one-of [nodes (nemesis/targets test nil)])))
 
 (defn- await-blocked-flush
   "Returns the proof that one of the nodes is waiting in a flush, or nil if none does within a few seconds."

@@ -17,16 +17,11 @@
             (Thread/sleep 200)
             (recur))))))
 
-(defn- leader-status
-  "Returns a field of the leader's status, or nil."
-  [test field]
-  (some->> (db/leader test) (db/status test) field))
-
 (defn- await-compaction
   "Waits until the leader's log starts after its current end. Returns nil, because this is no proof yet."
   [test]
-  (when-let [end (within-timeout #(leader-status test :lastLogIndex))]
-    (within-timeout #(< (inc end) (or (leader-status test :firstLogIndex) 0))))
+  (when-let [end (within-timeout #(:lastLogIndex (db/leader-status test)))]
+    (within-timeout #(< (inc end) (:firstLogIndex (db/leader-status test) 0))))
   nil)
 
 (defn- installed-snapshot?

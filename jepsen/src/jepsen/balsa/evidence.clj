@@ -1,0 +1,57 @@
+(ns jepsen.balsa.evidence
+  "Decides whether a history shows enough to be called valid: its faults must have deposed a leader, and clients must have
+  been served afterwards. Further records never make a conclusive history inconclusive, so a run can stop once it is."
+  (:require [jepsen.balsa.history :as history]))
+
+(def more-time-max-s
+  "How long a run may continue after its time limit to become conclusive."
+  120)
+
+(def ^:private successes-min 10)
+
+(defn- expects-leader-change?
+  "Returns whether one of the test's faults can depose a leader. Some need a majority without the leader."
+  [{:keys [faults nodes]}]
+  (some (cond-> #{:kill :kill-all :quorum :restart :transfer :power :lag}
+          (< 2 (count nodes)) (conj :pause :stale-leader :partition :hung-disk))
+        (keys faults)))
+
+(defn leader-changes
+  "Returns each record that first shows a leader in a later term, from the start of the first fault on."
+  [history]
+  (let [start (:index (first (filter :fault history)) -1)]
+    (->> (filter :leader-term history)
+         (reduce #(if (< (:leader-term (peek %1) -1) (:leader-term %2)) (conj %1 %2) %1) [])
+         rest
+         (filter #(< start (:index %))))))
+
+(defn- lacking-service
+  "Returns what the successful operations fail to show about the time after this index, or nil."
+  [successes index]
+  (let [before (filter #(< (:index %) index) successes)
+        after (filter #(< index (:index (:invoked %))) successes)
+        stopped (remove (set (map :f after)) (distinct (map :f before)))]
+    (cond
+      (< (count after) successes-min) (str "fewer than " successes-min " operations succeeded after the faults")
+      (seq stopped) (str "these operations never succeeded after the faults: " (vec stopped)))))
+
+(defn checker
+  "Counts successful operations, confirmed faults and leader changes. Operations must succeed after the first fault of each
+  kind and the first expected leader change. The :final? reads do not count for that."
+  [test history]
+  (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
+        faults (filter (comp seq :proof) (history/nemesis-ops history))
+        changes (leader-changes history)
+        by-kind (group-by :fault faults)
+        required (cond-> (mapv #(first (get by-kind %)) (keys (:faults test)))
+                   (expects-leader-change? test) (conj (first changes)))
+        why (cond
+              (not-every? #(contains? by-kind %) (keys (:faults test))) "a kind of fault was never confirmed"
+              (some nil? required) "the leader never changed"
+              (seq required) (lacking-service (remove (comp :final? :invoked) successes)
+                                              (apply max (map :index required))))]
+    (cond-> {:valid? (if why :unknown true)
+             :successes (count successes)
+             :faults (count faults)
+             :leader-changes (count changes)}
+      why (assoc :why why))))
