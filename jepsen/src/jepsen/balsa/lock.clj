@@ -63,10 +63,11 @@
         fence (acquire! server lock me)
         got (history/now)]
     (Thread/sleep (long (random/one-of [0 0 20 200 (* 3/2 ttl-ms)])))
-    (let [writes (vec (repeatedly 2 #(write-under! server lock fence)))
+    (let [writing (history/now)
+          writes (vec (repeatedly 2 #(write-under! server lock fence)))
           gave (history/now)]
       (client/with-errors nil (kv/request! server "DELETE" (path lock (str "&fence=" fence)) {}))
-      (assoc op :type :ok :value [lock fence] :me me :asked asked :got got :gave gave :writes writes))))
+      (assoc op :type :ok :value [lock fence] :me me :asked asked :got got :writing writing :gave gave :writes writes))))
 
 (defrecord LockClient [server acquire!]
   client/Client
@@ -76,7 +77,9 @@
   (invoke! [_ _test {lock :value, :keys [f] :as op}]
     (case f
       :hold (hold! server acquire! op)
-      :who (let [{:keys [fence value error]} (client/with-errors nil (kv/request! server "GET" (path lock "") {}))]
+      :who (let [asked (history/now)
+                 {:keys [fence value error]} (client/with-errors nil (kv/request! server "GET" (path lock "") {}))
+                 op (assoc op :asked asked :got (history/now))]
              (cond
                fence (assoc op :type :ok :value [lock fence value])
                (#{:not_held} error) (assoc op :type :ok :value [lock nil nil])
@@ -92,6 +95,22 @@
   [{:keys [asked gave]}]
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
+(defn- certain-until
+  "Returns the time until which a lock was certainly held: by the holder's clock, or because a later fenced write succeeded."
+  [{:keys [writes writing] :as hold}]
+  (cond-> (believed-until hold)
+    (and writing (some number? writes)) (max writing)))
+
+(defn- looks-while-held
+  "Returns [look hold] for each query that began and ended while its lock was certainly held."
+  [holds looks]
+  (let [by-start (update-vals (group-by (comp first :value) holds) #(into (sorted-map) (map (juxt :got identity)) %))]
+    (for [{[lock] :value, :keys [asked got] :as look} looks
+          :when (and asked (by-start lock))
+          :let [[_ hold] (first (rsubseq (by-start lock) < asked))]
+          :when (and hold (< got (certain-until hold)))]
+      [look hold])))
+
 (defn- judge
   "What is wrong with what happened to one lock."
   [holds looks]
@@ -104,22 +123,22 @@
                                             [got (believed-until hold) hold])))
      :gone-back (pairs-wrong #(and (< (:index %1) (:index (:invoked %2))) (< (fence %2) (fence %1)))
                              (sort-by :index (filter fence looks)))
+     :holder-denied (remove (fn [[look hold]] (= (fence look) (fence hold))) (looks-while-held holds looks))
      :another (filter (fn [{[_ fence me] :value}] (and (seq me) (who fence) (not= me (who fence)))) looks)}))
 
 (defn check-locks
-  "Judges each lock by itself. Unknown unless a late write was refused: else nobody was late."
+  "Judges each lock by itself. Unknown unless a late write was refused, and a lock was queried while certainly held."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)
         {holds :hold, looks :who} (group-by :f done)
         judged (for [name (distinct (map lock holds))]
                  (judge (filter #(= name (lock %)) holds) (filter #(= name (lock %)) looks)))
-        wrong (into {} (for [[what found] (apply merge-with concat judged) :when (seq found)] [what (vec (take 2 found))]))
-        refused (count (filter #{:fence_lost} (mapcat :writes holds)))]
-    (merge {:valid? (cond (seq wrong) false (pos? refused) true :else :unknown)
-            :held (count holds)
-            :late-writes-refused refused}
-           wrong)))
+        refused (count (filter #{:fence_lost} (mapcat :writes holds)))
+        queried (count (looks-while-held holds looks))]
+    (checker/verdict (and (pos? refused) (pos? queried))
+                     {:held (count holds), :late-writes-refused refused, :queries-while-held queried}
+                     (apply merge-with concat judged))))
 
 (defn- generator
   "Mostly holders of two locks, and now and then somebody who asks who it is."

@@ -8,16 +8,27 @@
   "Asked and got it, gave it back, and wrote at these revisions."
   [fence [asked got gave] & writes]
   [:ok :hold ["a" fence] {:me (str "p" fence), :asked (* 1000000 asked), :got (* 1000000 got), :gave (* 1000000 gave),
-                          :writes (vec writes)}])
+                          :writing (* 1000000 (dec gave)), :writes (vec writes)}])
 
 (defn- who "Was told who holds it." [fence me] [:ok :who ["a" fence me]])
 
+(defn- who-during
+  "Queried the holder between these times."
+  [fence asked got]
+  (conj (who fence nil) {:asked (* 1000000 asked), :got (* 1000000 got)}))
+
 (deftest verdicts
   (are [found ops] (= found (let [verdict (lock/check-locks {} (apply in-turn ops))]
-                              (or (:valid? verdict) (set (keys (dissoc verdict :valid? :held :late-writes-refused))))))
+                              (or (:valid? verdict) (set (filter (comp vector? verdict) (keys verdict))))))
     :unknown []
     :unknown [(hold 1 [0 1 9] 2) (hold 3 [10 11 19] 4)]
-    true [(hold 1 [0 1 3000] 2 :fence_lost) (hold 3 [1990 2500 2600] 4) (who 3 "p3") (who nil nil)]
+    :unknown [(hold 1 [0 1 3000] :fence_lost) (who-during nil 2500 2600)]
+    true [(hold 1 [0 1 3000] 2 :fence_lost) (who-during 1 5 6) (hold 3 [1990 2500 2600] 4) (who 3 "p3") (who nil nil)]
+    ;; The query may have been served before the grant, or after the lease expired.
+    true [(hold 1 [0 9 3000] :fence_lost) (who-during nil 8 20) (who-during 1 30 40) (who-during nil 50 2100)]
+    #{:holder-denied} [(hold 1 [0 1 3000] :fence_lost) (who-during nil 5 6)]
+    #{:holder-denied} [(hold 1 [0 1 3000] 2) (who-during nil 2500 2600)]
+    #{:holder-denied} [(hold 3 [0 1 9] 4) (who-during 1 5 6)]
     #{:late-writes} [(hold 1 [0 1 3000] 2 5) (hold 3 [1990 2500 2600] 4)]
     ;; Both believe to hold it, one by the fence of the other.
     #{:held-by-two} [(hold 1 [0 1 900] 2) (hold 3 [10 500 600] 4)]
