@@ -4,6 +4,7 @@
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.core :as core]
+            [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.linearizable :as linearizable]
@@ -46,7 +47,28 @@
    ;; Watches get recent changes from memory. Only after a restart do they read them from the history.
    ["a replay takes an omitted value from a newer record" "history" [:restart]]
    ["a former lock holder's fencing token is accepted" "lock" []]
-   ["lease time includes the time between a server's terms as leader" "lease" [:pause]]])
+   ["lease time includes the time between a server's terms as leader" "lease" [:pause]]
+   ["a server crashes once" "register" [] {:found-by :crashes, :early-checker crashes/checker}]
+   ["a follower's read shares a request that was sent before it" "register" [:brief-cuts] {:concurrency 24}]
+   ["a held lock is reported as not held" "lock" [] {:anomalies [:holder-denied]}]
+   ["a backup does not wait for a checkpoint" "set" [] {:anomalies [:wrong-backups], :time-limit 10}]])
+
+(def ^:private server-patches
+  "The server's bugs that only this suite plants."
+  {"a server crashes once"
+   [["launch/ServerRunner.java"
+     "return awaitEnd() == null"
+     "if (config.dataDirectory().resolveSibling(\"crashed\").toFile().mkdir()) {
+        Thread.sleep(10_000);
+        Runtime.getRuntime().halt(EXIT_HALTED);
+      }
+      return awaitEnd() == null"]]
+
+   "a held lock is reported as not held"
+   [["api/lease/LockService.java" "Holder holder = ((QueryResult.Lock) result).holder();" "Holder holder = null;"]]
+
+   "a backup does not wait for a checkpoint"
+   [["server/StoreBackups.java" "return store.requestCheckpoint();" "return 0;"]]})
 
 (def controls
   "Each as [bug workload nemesis options]."
@@ -55,7 +77,7 @@
 (defn- planted
   "All planted bugs, by name, with their patches as [file snippet replacement]."
   []
-  (into (merge client-bugs/patches etcd/patches)
+  (into (merge server-patches client-bugs/patches etcd/patches)
         (concat
          (for [^Bug bug (BugZoo/all)]
            [(.name bug) (map (fn [^Bug$Patch patch] [(.file patch) (.snippet patch) (.replacement patch)])
@@ -106,11 +128,12 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Whether the workload's results are invalid, and for one of these anomalies if any are given."
-  [anomalies {:keys [workload]}]
-  (and (false? (:valid? workload))
-       (or (empty? anomalies)
-           (boolean (some #(some % (vals workload)) anomalies)))))
+  "Whether the checker that the bug must be :found-by has failed, and for one of the :anomalies if any are given."
+  [{:keys [anomalies found-by] :or {found-by :workload}} results]
+  (let [result (found-by results)]
+    (and (false? (:valid? result))
+         (or (empty? anomalies)
+             (boolean (some #(some % (vals result)) anomalies))))))
 
 (defn- find!
   "Runs a test against servers with the bug, until it is found or the time is over; prints how long it took, and returns
@@ -124,7 +147,7 @@
                                        more))
             classes (compile! bug test)
             results (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))
-            found? (caught? (:anomalies more) results)]
+            found? (caught? more results)]
         (if (or found? (<= search-max-s (passed-s)))
           (do
             (println (format "%-9s %4d s  %s (%s, --seed %d)" (if found? "found" "GOT AWAY") (passed-s) bug

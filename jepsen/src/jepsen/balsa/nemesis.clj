@@ -23,6 +23,7 @@
    :pause [:pause :resume]
    :stale-leader [:pause-leader :resume-leader]
    :partition [:start-partition :stop-partition]
+   :brief-cuts [:cut-followers-briefly]
    :slow [:slow-links :fast-links]
    :slow-disk [:slow-down-disks :speed-up-disks]
    :hung-disk [:hang-disks :release-disks]
@@ -157,6 +158,18 @@
   (let [held (more test :held-back (net/held-back (net-of test)))]
     (net/heal! (net-of test))
     (assoc op :proof (when (pos? held) {:held-back held}))))
+
+(def ^:private brief-cuts-per-step 10)
+
+;; A follower's requests still reach the leader, but the responses are outdated when they arrive.
+(defmethod invoke! :cut-followers-briefly [{:keys [nodes] :as test} op]
+  (let [followers (random/shuffled (remove (hash-set (db/leader test)) nodes))]
+    (doseq [follower (take brief-cuts-per-step (cycle followers))]
+      (run! #(net/cut! (net-of test) % follower) (remove #{follower} nodes))
+      (Thread/sleep (long (random/between 50 400)))
+      (net/heal! (net-of test))
+      (Thread/sleep 50))
+    (merge op {:value followers} (select-keys (invoke! test {:f :stop-partition}) [:proof]))))
 
 (defmethod invoke! :slow-links [test op]
   (let [millis (random/one-of [5 20 50 100])]

@@ -72,7 +72,8 @@
     (wait! 500 2000)
     (doseq [round (range) :while (running?)
             :let [lasting (when end (lasting-number test fault round))
-                  permits (int (if lasting 2 1))]]
+                  ;; Brief cuts would heal a concurrent partition.
+                  permits (int (if (or lasting (= :brief-cuts fault)) 2 1))]]
       (.acquire room permits)
       (let [refused? (try
                        (when (running?)

@@ -58,6 +58,7 @@
 (def main-matrix
   "What test-main runs: the main workloads with the faults most likely to break them, and other options."
   [["register" [:partition]]
+   ["register" [:brief-cuts] {:concurrency 24}]
    ["register" [:restart]]
    ["set" [:kill-all]]
    ["set" [:lag]]

@@ -21,8 +21,10 @@
 (deftest a-control-must-fail-for-its-own-reason
   (let [results {:valid? false, :workload {:valid? false, :lock {:valid? false, :hangs [{}]}}}]
     (is (controls/caught? nil results))
-    (is (controls/caught? [:blocked :hangs] results))
-    (is (not (controls/caught? [:never-back] results)))
+    (is (controls/caught? {:anomalies [:blocked :hangs]} results))
+    (is (not (controls/caught? {:anomalies [:never-back]} results)))
+    (is (not (controls/caught? {:found-by :crashes} results)))
+    (is (controls/caught? {:found-by :crashes} {:crashes {:valid? false}}))
     (is (not (controls/caught? nil {:valid? false, :workload {:valid? true}, :liveness {:valid? false}})))
     (is (not (controls/caught? nil {:valid? :unknown})))))
 
