@@ -13,6 +13,10 @@
            (java.nio.file Files)
            (java.nio.file.attribute PosixFilePermissions)))
 
+(def frequent-compaction
+  "The arguments with which a server compacts its log at almost every checkpoint, so that short outages need snapshots."
+  ["--compact-entries" "60" "--compact-tail" "10"])
+
 (defn data-dir
   "Where the node keeps its log and state."
   [{:keys [dir disks]} node]
@@ -50,7 +54,7 @@
                            "--log-map-gb" "2"
                            "--state-map-gb" "2"]
                           (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
-                          (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
+                          frequent-compaction
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           (authentication! test node)
                           arguments
