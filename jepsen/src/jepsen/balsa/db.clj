@@ -29,9 +29,9 @@
      :down (atom #{})
      :away (atom {})
      :counted (atom {})
+     :replacing? (atom false)
      :monitors (atom {})
      :impaired-disks (atom {})
-     :removal-in-doubt? (atom false)
      :room (Semaphore. 2 true)
      :processes (atom (into {} (map (fn [node] [node (server test net node)])) nodes))}))
 
@@ -156,24 +156,21 @@
         (filter #(alive? test %) (:nodes test))))
 
 (defn members
-  "Who belongs to the cluster, as the leader says."
+  "Returns the members according to the leader, or nil if no leader responds."
   [test]
   (when-let [node (leader test)]
-    (:members (:body (kv/exchange! "GET" (str (url test node) "/v1/cluster") {})))))
+    (:members (:body (kv/answer-or-error #(kv/exchange! "GET" (str (url test node) "/v1/cluster") {}))))))
 
 (defn remove-member!
-  "Has the cluster let the node go; nil when it refuses."
+  "Requests the node's removal. Returns nil without a confirmation, but the request may still take effect."
   [test node]
-  (let [response (ask! test "DELETE" (str "/v1/cluster/members/" node) nil)]
-    (reset! (get-in test [:db :removal-in-doubt?]) (nil? response)) ; A request that timed out may still take effect.
-    response))
+  (ask! test "DELETE" (str "/v1/cluster/members/" node) nil))
 
 (defn add-member!
-  "Has the cluster take the node in, which was started by join!."
+  "Requests the addition of a node that join! has started. Returns nil without a confirmation."
   [test node]
   (let [raft (net/dialled (get-in test [:db :net]) node node)]
-    (await! test (str "the cluster takes " node " in")
-            #(ask! test "POST" "/v1/cluster/members" (json/write-str {:id node, :raftAddress raft})))))
+    (ask! test "POST" "/v1/cluster/members" (json/write-str {:id node, :raftAddress raft}))))
 
 (defn transfer-leadership!
   "Has the leader hand over; who leads then, or nil when nothing came of it."

@@ -65,7 +65,7 @@
    ["append" [:partition :slow]]
    ["idempotency" [:partition]]
    ["lease-read" [:pause :transfer]]
-   ["member" []]
+   ["member" [:kill]]
    ["txn" [:kill :partition]]
    ["watch" [:kill :partition]]
    ["history" [:kill-all :partition]]

@@ -25,7 +25,7 @@
 (defn- servers
   "Returns each node's :pid and the :faults of its process and disk, or nil if the membership is in doubt."
   [{:keys [db nodes] :as test}]
-  (when-not (or (seq @(:away db)) @(:removal-in-doubt? db))
+  (when (empty? @(:away db))
     (into {} (for [node nodes
                    :let [pid (.pid (db/process test node))
                          disk-fault (get (flushes/impaired test) node)]]

@@ -14,7 +14,8 @@
   "Whether every node votes and has all that the leader has: only then may one lose its disk."
   [test]
   (let [members (db/members test)]
-    (and (= (count members) (count (:nodes test)))
+    (and (not @(get-in test [:db :replacing?]))
+         (= (count members) (count (:nodes test)))
          (every? #(and (= "voter" (:role %)) (= 0 (:lag % 0))) members))))
 
 (defn- becomes-whole?
@@ -27,12 +28,27 @@
                (do (Thread/sleep 20) (recur)))))))
 
 (defn- await-voter
-  "Waits until the node votes with another disk than this one; the proof."
-  [test node old-disk]
+  "Waits until the node votes with a new disk, and returns the proof. Calls absent! while it is not listed."
+  [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]
+                (when-not role
+                  (absent!))
                 (when (and (= "voter" role) dataDirectoryId (not= old-disk dataDirectoryId))
+                  (reset! (get-in test [:db :replacing?]) false)
                   {node :votes-again}))))
+
+(defn- removed?
+  "Whether one leader has committed a log in which the node is no member."
+  [test node]
+  (let [{:keys [term]} (db/leader-status test)
+        members (db/members test)]
+    (and term (seq members) (not-any? #(= node (:id %)) members)
+         (let [before (db/leader-status test)
+               _ (Thread/sleep 500)
+               after (db/leader-status test)]
+           (and (= term (:term before) (:term after))
+                (<= (:lastLogIndex before) (:commitIndex after)))))))
 
 (defn- lose-disk!
   "Kills the node and deletes its data."
@@ -40,21 +56,32 @@
   (db/kill! test node)
   (db/delete! (launch/data-dir test node)))
 
+(defn- begin-replacement!
+  "Marks the node as away. No other node loses its disk until this one votes again."
+  [{:keys [db]} reason node disk]
+  (reset! (:replacing? db) true)
+  (swap! (:away db) assoc reason [node disk]))
+
+(defn- remove!
+  "Removes the node and deletes its data. Retries, because another fault can leave the outcome of a request unknown."
+  [{:keys [db] :as test} node]
+  (db/await! test (str node " is removed") #(or (db/remove-member! test node) (removed? test node)))
+  (locking db (lose-disk! test node))
+  nil)
+
 (defmethod nemesis/invoke! :remove-member [test op]
   (let [node (random/one-of (:nodes test))
         disk (:dataDirectoryId (member test node))]
-    (if (and (becomes-whole? test) (db/remove-member! test node))
-      (do (lose-disk! test node)
-          (swap! (get-in test [:db :away]) assoc :removed [node disk])
-          (assoc op :value node))
+    (if (and disk (becomes-whole? test))
+      (do (begin-replacement! test :removed node disk)
+          (assoc op :value node :await #(remove! test node)))
       (assoc op :value :refused))))
 
 (defmethod nemesis/invoke! :add-member [test op]
   (if-let [[node disk] (:removed @(get-in test [:db :away]))]
     (do (db/join! test node)
         (swap! (get-in test [:db :away]) dissoc :removed)
-        (assoc op :value node :await #(do (db/add-member! test node)
-                                          (await-voter test node disk))))
+        (assoc op :value node :await (fn [] (await-voter test node disk #(db/add-member! test node)))))
     op))
 
 (defmethod nemesis/invoke! :wipe-disk [test op]
@@ -62,7 +89,7 @@
         disk (:dataDirectoryId (member test node))]
     (if (and disk (becomes-whole? test))
       (do (lose-disk! test node)
-          (swap! (get-in test [:db :away]) assoc :wiped [node disk])
+          (begin-replacement! test :wiped node disk)
           (assoc op :value node))
       (assoc op :value :refused))))
 
@@ -70,5 +97,5 @@
   (if-let [[node disk] (:wiped @(get-in test [:db :away]))]
     (do (db/start! test node)
         (swap! (get-in test [:db :away]) dissoc :wiped)
-        (assoc op :value node :await #(await-voter test node disk)))
+        (assoc op :value node :await #(await-voter test node disk (constantly nil))))
     op))
