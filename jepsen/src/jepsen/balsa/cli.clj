@@ -39,6 +39,8 @@
     :parse-fn parse-nemesis
     :validate [#(every? nemesis/faults %) (str "must be none or a comma-separated list of " (names nemesis/faults))]]
    [nil "--lasting" "Let every second fault of each kind last 16 s, as disk faults always do"]
+   [nil "--flush-delay MS" "Delay every flush of every server throughout the run (requires a C compiler)"
+    :parse-fn parse-long :validate [#(and % (<= 1 % 50)) "must be 1 to 50"]]
    (number "--time-limit SECONDS" "Duration of the workload and fault injection" 30 86400)
    (number "--rate OPS" "Total operations per second across all clients" 200 100000)
    (number "--concurrency N" "Number of clients" 10 1000)

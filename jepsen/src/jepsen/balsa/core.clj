@@ -207,6 +207,7 @@
     (try
       (progress/log! test (str "start " (count nodes) " server(s) for the " (:workload test) " workload"))
       (doseq [node nodes]
+        (flushes/reset-delay! test node)
         (crashes/monitor! test node (db/process test node))
         (db/start! test node))
       (let [cut-short (with-clients test #(run-all! test %))
@@ -219,7 +220,7 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :etcd :jar :lasting :seed :cut-short]))
+                                                   :via :etcd :jar :lasting :flush-delay :seed :cut-short]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults use it, because it needs
-  a C compiler."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults or --flush-delay use it,
+  because it needs a C compiler."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)
@@ -21,6 +21,11 @@
   "Returns the handle of a node's disk."
   ^SlowDisk [{:keys [dir]} node]
   (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
+
+(defn reset-delay!
+  "Sets a node's disk to its speed without faults."
+  [{:keys [flush-delay] :as test} node]
+  (.delay (disk test node) (Duration/ofMillis (or flush-delay 0))))
 
 (defn impaired
   "Returns a map from each node with an impaired disk to its fault."
@@ -43,7 +48,7 @@
   "Ends the node's disk fault, if it has one."
   [test node]
   (when (get (impaired test) node)
-    (.heal (disk test node))
+    (reset-delay! test node)
     (swap! (get-in test [:db :impaired-disks]) dissoc node)))
 
 (defn- waiting-threads
