@@ -3,87 +3,26 @@
 
     lein run test --nodes n1,n2,n3,n4,n5 --workload register --time-limit 300"
   (:require [clojure.string :as str]
-            [jepsen [checker :as checker] [cli :as cli] [client :as client] [control :as c] [db :as db]
-             [generator :as gen] [independent :as independent] [nemesis :refer [Nemesis Reflection]] [tests :as tests]
-             [util :as util]]
+            [jepsen [checker :as checker] [cli :as cli] [client :as client] [generator :as gen]
+             [independent :as independent] [tests :as tests]]
             [jepsen.balsa.client :as balsa]
             [jepsen.balsa.etcd.workloads :as etcd]
-            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.evidence :as evidence]
+            [jepsen.balsa.library.faults :as faults]
+            [jepsen.balsa.library.servers :as servers]
             [jepsen.balsa.lists :as lists]
             [jepsen.balsa.tests :refer [workloads]]
-            [jepsen.control.util :as cu]
+            [jepsen.checker.timeline :as timeline]
             [jepsen.history :as h]
-            [jepsen.nemesis.combined :as nemesis]
             [jepsen.os.debian :as debian]
             [jepsen.tests.cycle.append :as elle]
             [knossos.model :as model]))
 
-(def ^:private directory "/opt/balsa")
-(def ^:private pidfile (str directory "/pid"))
-(def ^:private logfile (str directory "/server.log"))
+(def ^:private supported-workloads
+  "This mode opens no etcd port and changes no members."
+  (apply dissoc workloads "member" (keys etcd/workloads)))
 
-(defn- peers
-  "The --peers of all nodes; their ids are n1, n2, … in the order of --nodes."
-  [{:keys [nodes]}]
-  (str/join "," (map-indexed #(str "n" (inc %1) "=" %2 ":9081") nodes)))
-
-(defn- signal!
-  "Sends a signal to the server of this node, by its pid: a pattern may match nothing."
-  [signal]
-  (c/su (c/exec :kill signal (str/trim (c/exec :cat pidfile)))))
-
-(defn- gone?
-  "Whether the server's process has ended."
-  []
-  (= "gone" (c/exec :bash :-c (str "kill -0 $(cat " pidfile ") 2>/dev/null && echo alive || echo gone"))))
-
-(defn- await-ready!
-  "Until this server knows a leader: what clients ask before proves nothing."
-  [url]
-  (util/await-fn #(when (not= 200 (:status (kv/exchange! "GET" (str url "/readyz") {})))
-                    (throw (ex-info "not ready" {})))
-                 {:log-message (str "waiting for " url), :timeout 120000}))
-
-(defrecord Balsa [server-args]
-  db/DB
-  (setup! [this {:keys [jar urls] :as test} node]
-    (debian/install [:openjdk-17-jre-headless])
-    (c/su (c/exec :mkdir :-p directory))
-    (c/upload jar (str directory "/kv-server.jar"))
-    (db/start! this test node)
-    (await-ready! (urls node)))
-  (teardown! [_ _ _]
-    (c/su (cu/stop-daemon! pidfile)
-          (c/exec :rm :-rf directory)))
-
-  db/Kill
-  (start! [_ {:keys [nodes] :as test} node]
-    (c/su (apply cu/start-daemon! {:chdir directory, :logfile logfile, :pidfile pidfile}
-                 "/usr/bin/java" :-jar "kv-server.jar" "server"
-                 "--id" (str "n" (inc (.indexOf ^java.util.List nodes node))) "--data-dir" "data"
-                 "--http" (str node ":8081") "--raft" (str node ":9081") "--peers" (peers test)
-                 server-args)))
-  (kill! [_ _ _]
-    (when-not (gone?)
-      (signal! :-KILL)
-      (while (not (gone?))
-        (Thread/sleep 10))))
-
-  db/Pause
-  (pause! [_ _ _] (when-not (gone?) (signal! :-STOP)))
-  (resume! [_ _ _] (when-not (gone?) (signal! :-CONT)))
-
-  db/Primary
-  (setup-primary! [_ _ _])
-  (primaries [_ {:keys [nodes urls]}]
-    (filter #(try
-               (binding [kv/*timeout-ms* 400]
-                 (= "leader" (:role (:body (kv/exchange! "GET" (str (urls %) "/v1/status") {})))))
-               (catch java.io.IOException _ false))
-            nodes))
-
-  db/LogFiles
-  (log-files [_ _ _] [logfile]))
+(def ^:private second-nanos 1000000000)
 
 (defrecord Client [client]
   client/Client
@@ -93,18 +32,24 @@
   (teardown! [_ _])
   (close! [_ _] (balsa/close! client)))
 
-(def ^:private peace
-  "What comes after all faults: servers have all the time they need until clients look for the last time."
-  {:nemesis (reify
-              Nemesis
-              (setup! [this _] this)
-              (invoke! [_ {:keys [urls]} op]
-                (run! await-ready! (vals urls))
-                op)
-              (teardown! [_ _])
-              Reflection
-              (fs [_] #{:await-ready}))
-   :final-generator {:type :info, :f :await-ready}})
+;; Ends a generator once (conclusive? history) holds. Checks that at the time check-at, and then every five seconds.
+(defrecord UntilConclusive [conclusive? check-at history generator]
+  gen/Generator
+  (op [this test ctx]
+    (when-let [[op remaining] (gen/op generator test ctx)]
+      [op (assoc this :generator remaining)]))
+  (update [this test ctx {:keys [time] :as event}]
+    (let [due? (< check-at time)]
+      (when-not (and due? (conclusive? history))
+        (assoc this
+               :check-at (if due? (+ time (* 5 second-nanos)) check-at)
+               :history (conj history (assoc event :index (count history)))
+               :generator (gen/update generator test ctx event))))))
+
+(defn- check-evidence
+  "Applies jepsen.balsa.evidence, which expects the :faults as the keys of a map."
+  [test history]
+  (evidence/checker (update test :faults zipmap (repeat nil)) history))
 
 (defn- translated
   "A checker of the library, given the history with each client operation changed by f."
@@ -135,12 +80,12 @@
 
 (defn balsa-test
   "A test of the library out of its options."
-  [{:keys [workload nodes rate time-limit faults interval] :as opts}]
-  (let [{:keys [client generator final-generator final-phases checker server-args] :as ours-too}
+  [{:keys [workload nodes rate time-limit] :as opts}]
+  (let [{:keys [client generator final-generator final-phases checker enough server-args] :as ours-too}
         ((workloads workload) opts)
-        db (->Balsa server-args)
-        options {:db db, :faults (set faults), :interval interval}
-        nemesis (nemesis/compose-packages [(nemesis/partition-package options) (nemesis/db-package options) peace])]
+        db (servers/->Balsa server-args)
+        nemesis (faults/package db opts)
+        conclusive? (fn [history] (not-any? #(= :unknown (:valid? (% opts history))) (remove nil? [check-evidence enough])))]
     (merge tests/noop-test
            opts
            (select-keys ours-too [:consistency])
@@ -151,14 +96,23 @@
             :client (->Client client)
             :nemesis (:nemesis nemesis)
             :generator (gen/phases
+                        (gen/nemesis {:type :info, :f :leader})
                         (->> generator
                              (gen/stagger (/ rate))
                              (gen/nemesis (:generator nemesis))
-                             (gen/time-limit time-limit))
+                             (->UntilConclusive conclusive? (* time-limit second-nanos) [])
+                             (gen/time-limit (+ time-limit evidence/more-time-max-s)))
                         (gen/nemesis (:final-generator nemesis))
-                        (apply gen/phases (map gen/clients (or final-phases [final-generator]))))
+                        (gen/map #(assoc % :final? true)
+                                 (apply gen/phases (map gen/clients (or final-phases [final-generator])))))
             :checker (checker/compose
-                      (cond-> {:stats (checker/stats), :workload (ours checker)}
+                      (cond-> {:workload (ours checker)
+                               :crashes (ours servers/check-crashes)
+                               :evidence (ours check-evidence)
+                               :stats (checker/stats)
+                               :exceptions (checker/unhandled-exceptions)
+                               :perf (checker/perf {:nemeses (:perf nemesis)})
+                               :timeline (timeline/html)}
                         (second-opinions workload) (assoc :second-opinion (second-opinions workload))))})))
 
 (defn -main
@@ -168,11 +122,12 @@
                    (cli/single-test-cmd
                     {:test-fn balsa-test
                      :opt-spec [["-w" "--workload NAME" "What clients do"
-                                 :default "register" :validate [(apply dissoc workloads (keys etcd/workloads)) "unknown"]]
+                                 :default "register" :validate [supported-workloads (cli/one-of supported-workloads)]]
                                 [nil "--rate HZ" "Operations a second" :default 200 :parse-fn parse-long]
                                 [nil "--jar FILE" "The server" :default "../kv-server/target/kv-server.jar"]
-                                [nil "--faults NAMES" "Some of kill, pause, partition" :default [:kill :partition]
-                                 :parse-fn #(mapv keyword (str/split % #","))]
+                                [nil "--faults NAMES" "Some of kill, pause, partition; or none" :default [:kill :partition]
+                                 :parse-fn #(if (= "none" %) [] (mapv keyword (str/split % #"," -1)))
+                                 :validate [#(every? faults/supported %) (cli/one-of faults/supported)]]
                                 [nil "--interval SECONDS" "Between two faults, on average"
                                  :default 10 :parse-fn parse-long]]}))
             args))
