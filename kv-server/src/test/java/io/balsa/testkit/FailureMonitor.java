@@ -27,6 +27,10 @@ public final class FailureMonitor {
     private static final Pattern FAILURE =
             Pattern.compile("^(\\S+ ERROR |Exception in thread |# A fatal error)|\n\tat ");
 
+    /** Vert.x removes a port's event loops before it closes the port, and drops a connection that arrives in between. */
+    private static final Pattern ACCEPTED_WHILE_CLOSING =
+            Pattern.compile("Failed to register an accepted channel.*\n.*\n.*VertxEventLoopGroup\\.next");
+
     private final ServerProcess server;
     private long checkedBytes;
 
@@ -64,6 +68,7 @@ public final class FailureMonitor {
     public static List<String> inLog(String log, List<String> expected) {
         return RECORD.splitAsStream(log)
                 .filter(record -> FAILURE.matcher(record).find())
+                .filter(record -> !ACCEPTED_WHILE_CLOSING.matcher(record).find())
                 .filter(record -> expected.stream().noneMatch(record::contains))
                 .map(record -> String.join(" | ", record.lines().limit(2).toList()))
                 .toList();

@@ -68,6 +68,9 @@ final class FailureMonitorTest {
                 2026-01-01T10:02Z WARN  a task failed
                 java.lang.IllegalStateException
                 \tat Task.run
+                2026-01-01T10:02Z WARN  ServerBootstrap: Failed to register an accepted channel: [id: 0x25584d28]
+                java.lang.IllegalStateException
+                \tat io.vertx.core.net.impl.VertxEventLoopGroup.next(VertxEventLoopGroup.java:37)
                 2026-01-01T10:03Z ERROR n1 is low on storage space
                 Exception in thread "main" java.lang.AssertionError
                 # A fatal error has been detected
