@@ -155,7 +155,7 @@ public final class HealthCheck {
                     member.id(),
                     "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
                     "It is repaired within seconds, unless it runs 0.2.0 or older. If this persists,"
-                            + " stop it, empty its data directory, and start it again."));
+                            + " stop it, empty its data directory, and start it with --join, and without --peers."));
             return MemberState.BEHIND;
         }
         if (report == null) {

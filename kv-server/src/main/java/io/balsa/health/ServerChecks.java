@@ -27,7 +27,7 @@ final class ServerChecks {
                             "data-missing",
                             id,
                             "its data files were deleted, moved or replaced while it was running, so it accepts no writes",
-                            "If the other servers have a leader, stop it, empty its data directory, and start it again. Otherwise do not stop it before"
+                            "If the other servers have a leader, stop it, empty its data directory, and start it with --join, and without --peers. Otherwise do not stop it before"
                                     + " you have run 'balsa backup FILE'. That is rejected only if another server has newer data, from which you can recover."));
         } else if (status.text("writable").equals("false")) {
             findings.add(new Finding(

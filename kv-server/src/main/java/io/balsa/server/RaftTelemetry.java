@@ -188,8 +188,8 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
                 found,
                 found.majorityHash() == null
                         ? "The correct state cannot be determined without a majority. If this persists, compare"
-                                + " the servers' data and restart the incorrect one with an empty data directory. Until"
-                                + " then, the leader sends no snapshots"
+                                + " the servers' data and restart the incorrect one with an empty data directory and --join."
+                                + " Until then, the leader sends no snapshots"
                         : "The diverged servers " + found.diverged() + " will quarantine their stores automatically");
     }
 

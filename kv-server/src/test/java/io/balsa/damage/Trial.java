@@ -78,7 +78,7 @@ final class Trial implements AutoCloseable {
         }
         for (LocalNode node : nodes) {
             if (!running.containsKey(node.id)) {
-                assertThat(halts.get(node.id)).containsAnyOf("contents elsewhere and restart", "empty");
+                assertThat(halts.get(node.id)).containsAnyOf("elsewhere and restart with --join", "empty");
                 ProcessCluster.delete(node.data);
                 start(node);
             }

@@ -80,11 +80,12 @@ final class IdentityCheck {
         for (Server server : servers) {
             Server other = byId.putIfAbsent(server.id(), server);
             if (other != null && areDifferentProcesses(server, other)) {
-                findings.add(new Finding(
-                        "same-name",
-                        server.id(),
-                        "two servers have this id, at " + other.url() + " and " + server.url(),
-                        "Stop the duplicate server. A new server needs a new --id and an empty data directory."));
+                findings.add(
+                        new Finding(
+                                "same-name",
+                                server.id(),
+                                "two servers have this id, at " + other.url() + " and " + server.url(),
+                                "Stop the duplicate server. A new server needs a new --id, an empty data directory and --join."));
             }
         }
         return findings;

@@ -52,18 +52,18 @@ final class MembershipCheck {
             report.note(
                     "--join",
                     "has no effect, because the data directory already belongs to a cluster",
-                    "Only a server that was removed needs to join again, with an empty directory.");
+                    "Keep it: it prevents this server from forming a second cluster if the directory is lost.");
             return;
         }
         String problem = standalone() + ", which cannot join another cluster";
-        String advice = "To keep its data, remove --join. To join without the data, " + joinSteps();
+        String advice = " To join without the data, " + joinSteps();
         // Fail only if the cluster never had other members. Otherwise, --join may be left over from before the cluster
         // shrank or was recovered.
         if (directory.founders().equals(List.of(self))
                 && directory.members().all().size() == 1) {
-            report.error(STANDALONE, "--join", problem, advice);
+            report.error(STANDALONE, "--join", problem, "To keep its data, remove --join." + advice);
         } else {
-            report.ignored("--join", problem, advice);
+            report.ignored("--join", problem, "Keep --join if you will add members to this cluster." + advice);
         }
     }
 
@@ -86,7 +86,7 @@ final class MembershipCheck {
         String problem = "lists " + peers + ", but the members are " + members
                 + ". The setting does not change the members of an existing cluster";
         String advice =
-                "Update or remove it. To change the members, use 'balsa member add ID=HOST:PORT' and 'balsa member remove ID'.";
+                "Update it, or replace it with --join. To change the members, use 'balsa member add ID=HOST:PORT' and 'balsa member remove ID'.";
         if (soleVoter || !unknownPeers.isEmpty()) {
             report.ignored("--peers", problem, advice);
         } else {
@@ -118,6 +118,7 @@ final class MembershipCheck {
         return "To discard all data and form a new cluster, stop all servers, empty their data directories and keep --peers."
                 + " To keep the data of " + self + ": (1) Start " + self + " without --peers. (2) Start " + otherPeers
                 + " with empty data directories and --join instead of --peers." + advertise
-                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions;
+                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions
+                + " (4) Add --join to the settings of " + self + ".";
     }
 }

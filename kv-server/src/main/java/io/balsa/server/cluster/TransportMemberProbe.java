@@ -33,6 +33,6 @@ public final class TransportMemberProbe implements MemberProbe {
         return found.lastLogIndex() == 0
                 ? new Result.Found(found.directoryId())
                 : new Result.Unusable(node + " at " + address + " holds a log of " + found.lastLogIndex()
-                        + " entries; start it with an empty data directory");
+                        + " entries; start it with an empty data directory and --join");
     }
 }

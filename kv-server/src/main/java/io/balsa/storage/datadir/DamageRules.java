@@ -121,21 +121,22 @@ public final class DamageRules {
         if (!isResyncing && others <= voters.size() / 2) {
             throw new StorageException(reason
                     + " The store was not quarantined because it may be the only copy: the voters " + voters
-                    + " have no majority without " + identity.node() + ". " + advice(directory, identity.node()));
+                    + " have no majority without " + identity.node() + ". " + advice(directory));
         }
         if (quarantined >= Quarantine.STORES_MAX) {
             throw new StorageException(
                     reason + " The store was not quarantined because " + directory + " already contains " + quarantined
-                            + " quarantined stores. Repeated corruption suggests a failing disk. Replace the disk,"
+                            + " quarantined stores. Repeated corruption suggests a failing disk. Replace the disk"
+                            + " and restart with --join, and without --peers,"
                             + " or move those stores elsewhere and restart. Keep them until this server is a voter again.");
         }
     }
 
     /** Returns the instructions for the operator of a server that has halted. */
-    static String advice(Path directory, NodeId node) {
+    static String advice(Path directory) {
         return "Delete nothing. If files were only moved, put them back. If other servers have a leader, move the"
-                + " directory's contents elsewhere and restart. Otherwise stop all servers, and find the newest copy with"
-                + " this dry run on each: 'balsa recover --data-dir " + directory + " --id " + node
+                + " directory's contents elsewhere and restart with --join, and without --peers. Otherwise stop all"
+                + " servers, and find the newest copy with this dry run on each: 'balsa recover --data-dir " + directory
                 + " --raft HOST:PORT'.";
     }
 }

@@ -237,7 +237,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             stored = read(path);
         } catch (CorruptStoreException lost) {
-            throw new StorageException(lost.getMessage() + " " + DamageRules.advice(path, node), lost);
+            throw new StorageException(lost.getMessage() + " " + DamageRules.advice(path), lost);
         }
         if (stored == null) {
             return null;
@@ -251,7 +251,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new StorageException("the data directory " + path + " belongs to node " + stored.node()
                     + ", but this server was started as " + node + ". Use --id " + stored.node()
                     + ", or another data directory. If both are right, the identity file was replaced. "
-                    + DamageRules.advice(path, node));
+                    + DamageRules.advice(path));
         }
         return stored;
     }

@@ -29,7 +29,7 @@ public final class Corruption {
         return new StorageException(file + " was written in format " + found + ", but this build supports format "
                 + known + ". Run the version of Balsa that wrote it, or "
                 + (found < known
-                        ? "start with an empty data directory to resync from the other servers."
+                        ? "start with an empty data directory and --join to resync from the other servers."
                         : "a newer one."));
     }
 

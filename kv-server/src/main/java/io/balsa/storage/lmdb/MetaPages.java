@@ -137,7 +137,7 @@ public final class MetaPages {
         if (magic == Integer.reverseBytes(MAGIC)) {
             throw new StorageException(
                     file + " was written on a machine with a different byte order. Run the server on a matching"
-                            + " architecture, or start with an empty data directory to resync from the other servers.");
+                            + " architecture, or start with an empty data directory and --join to resync from the other servers.");
         }
         if (magic != MAGIC) {
             throw Corruption.found(file, "a meta page", "invalid LMDB header");
