@@ -17,6 +17,8 @@ info:
       `If-Match` accepts both forms.
     * Read responses have `Cache-Control: no-cache` and errors have `no-store`, so HTTP caches do not serve stale data.
     * A follower redirects writes to the leader with status 307. Use `curl -L` to follow the redirect.
+    * Every response names the cluster's UUID in `Raft-Cluster`. Send that header with any request, and a server of another cluster
+      rejects it with 421 `wrong_cluster`, before it has any effect.
     * Unknown query parameters are rejected with 400. The `If-Fence` header is also rejected on routes that do not support it.
     * HEAD returns the same response as GET, without the body. Unsupported methods are rejected with 405 and an `Allow` header.
     * The server supports HTTP/1.1 and HTTP/1.0. The request target may be an absolute URL. With `Expect: 100-continue`, a
@@ -2359,6 +2361,7 @@ components:
     Raft-Slow: {description: "Sent by a follower that is clearly slower than the leader, so that clients can prefer another server.", schema: {type: string}}
     Raft-Leader-Url: {description: The leader's advertised URL. A follower sends it if the request asked for forwarding., schema: {type: string}}
     Raft-Node: {description: The ID of the responding server., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
+    Raft-Cluster: {description: "The UUID of the cluster that the server serves, or `none`.", required: true, schema: {type: string, pattern: '^([0-9a-f-]{36}|none)$'}}
     Raft-Consistency: {description: The consistency level used for the read., required: true, schema: {type: string, enum: [linearizable, lease, stale]}}
     Raft-Consistency-Optional: {description: The consistency level used for the read., schema: {type: string, enum: [linearizable, lease, stale]}}
     ETag: {description: "The revision of the last modification, in quotes.", required: true, schema: {type: string, pattern: '^"[0-9]+"$'}}
@@ -2381,6 +2384,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2395,6 +2399,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2409,6 +2414,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2427,6 +2433,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2440,6 +2447,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2458,6 +2466,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2472,6 +2481,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2486,6 +2496,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2499,6 +2510,7 @@ components:
       description: The state of the history after the change.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2511,6 +2523,7 @@ components:
       description: The key was written.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2524,6 +2537,7 @@ components:
       description: The lease was created or renewed.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2537,6 +2551,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2550,6 +2565,7 @@ components:
       description: The lock was acquired.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2562,6 +2578,7 @@ components:
       description: Another client holds the lock, and the request was added to the queue.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2575,6 +2592,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2589,6 +2607,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2602,6 +2621,7 @@ components:
       description: The number of deleted keys.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2614,6 +2634,7 @@ components:
       description: The value was stored under a new sequential key.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2629,6 +2650,7 @@ components:
       description: The results of the transaction.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2647,6 +2669,7 @@ components:
       description: The result of each operation, in request order.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2662,6 +2685,7 @@ components:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         ETag: {$ref: '#/components/headers/ETag'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2674,6 +2698,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2688,6 +2713,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2701,6 +2727,7 @@ components:
       description: Leadership was transferred.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2713,6 +2740,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Limits'}
@@ -2721,6 +2749,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2734,6 +2763,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Version'}
@@ -2742,6 +2772,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
       content:
         text/plain: {}
     Metrics:
@@ -2749,6 +2780,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Vary: {$ref: '#/components/headers/Vary'}
       content:
         text/plain: {}
@@ -2758,6 +2790,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Location: {$ref: '#/components/headers/Location'}
       content:
         text/plain: {}
@@ -2766,6 +2799,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         ETag: {$ref: '#/components/headers/ETag-File'}
         Content-Security-Policy: {description: Restricts the dashboard to its own scripts and to same-origin requests., required: true, schema: {type: string}}
         X-Content-Type-Options: {$ref: '#/components/headers/X-Content-Type-Options'}
@@ -2782,6 +2816,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         ETag: {$ref: '#/components/headers/ETag-File'}
         Content-Security-Policy: {description: Restricts the dashboard to its own scripts and to same-origin requests., required: true, schema: {type: string}}
         X-Content-Type-Options: {$ref: '#/components/headers/X-Content-Type-Options'}
@@ -2793,6 +2828,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2805,6 +2841,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
       content:
         application/yaml: {}
     Watch:
@@ -2812,6 +2849,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Vary: {$ref: '#/components/headers/Vary'}
         X-Accel-Buffering: {description: "Disables response buffering in nginx, so that events are delivered immediately.", schema: {type: string, const: 'no'}}
       content:
@@ -2826,6 +2864,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2841,6 +2880,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2856,6 +2896,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2871,6 +2912,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2885,6 +2927,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
       content:
         application/octet-stream:
           schema: {description: "A JSON header line that identifies the cluster, followed by binary data.", type: string, format: binary}
@@ -2893,6 +2936,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2907,6 +2951,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2921,6 +2966,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2935,6 +2981,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2949,6 +2996,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2963,6 +3011,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2977,6 +3026,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -2991,6 +3041,7 @@ components:
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -3006,6 +3057,7 @@ components:
         WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
@@ -3771,6 +3823,7 @@ components:
       required: [clusterId, leader, leaderUrl, term, membershipRevision, failureTolerance, members]
       properties:
         clusterId: {type: string}
+        clusterUuid: {type: [string, 'null'], description: "The cluster's unique identity, or null if this server does not know it yet."}
         leader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         leaderUrl: {type: [string, 'null']}
         term: {type: integer, format: int64, minimum: 0}
@@ -4064,6 +4117,8 @@ components:
         setAsideBytes: {description: The disk space used by quarantined stores., type: integer, format: int64, minimum: 0}
         version: {type: string}
         clusterId: {type: string}
+        clusterUuid: {type: [string, 'null'], description: "The cluster's unique identity, or null if this server does not know it yet."}
+        claimedBy: {type: [string, 'null'], description: "The server of another cluster whose claim keeps this one from serving; see the finding `second-cluster`."}
         uptimeSeconds: {type: integer, format: int64, minimum: 0}
         dataDirectoryId: {type: string}
         commandVersion: {description: The version of the log command format that the cluster uses. Servers that do not support this version are rejected., type: integer, format: int64, minimum: 1}
@@ -4102,6 +4157,7 @@ components:
       properties:
         version: {type: string}
         clusterId: {type: string}
+        clusterUuid: {type: [string, 'null'], description: "The cluster's unique identity, or null if this server does not know it yet."}
         java: {type: string}
     Problem:
       description: An error in the RFC 9457 problem details format. The error codes are described in `docs/reference/errors.md`.
@@ -4124,6 +4180,7 @@ components:
             - role_in_use
             - operator_stays
             - cross_site
+            - wrong_cluster
             - compacted
             - history_off
             - future_revision

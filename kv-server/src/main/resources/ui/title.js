@@ -1,4 +1,4 @@
-/** Shows the cluster's name in the header and in the browser tab, so that several clusters can be told apart. */
+/** Shows the cluster's name in the header and in the browser tab, and its UUID in the footer, so that clusters can be told apart. */
 
 import { get } from './api.js';
 import { text } from './dom.js';
@@ -13,8 +13,10 @@ export function setTitle(current) {
 }
 
 export async function showClusterName() {
-  const { clusterId } = await /** @type {Promise<{ clusterId: string }>} */ (get('version')).catch(() => ({ clusterId: clusterName }));
+  const version = /** @type {Promise<{ clusterId: string, clusterUuid?: string | null }>} */ (get('version'));
+  const { clusterId, clusterUuid } = await version.catch(() => ({ clusterId: clusterName, clusterUuid: null }));
   clusterName = clusterId;
   text(/** @type {Element} */ (document.getElementById('cluster-name')), clusterName && `cluster: ${clusterName}`);
+  text(/** @type {Element} */ (document.getElementById('cluster-uuid')), clusterUuid ? `Cluster UUID: ${clusterUuid}` : '');
   setTitle(subject);
 }

@@ -29,6 +29,7 @@ import io.balsa.api.lease.LeaseService;
 import io.balsa.api.lease.LockService;
 import io.balsa.api.lease.RenewalBatcher;
 import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.ClusterHeader;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.NodeGateway;
@@ -91,6 +92,7 @@ public record Api(
         routes.identifyUsersBy(responses::user);
         routes.guardedBy(authorizer);
         List<Service> services = List.of(
+                new ClusterHeader(cluster),
                 new KeyService(gateway),
                 new RangeService(gateway),
                 new VersionService(gateway),

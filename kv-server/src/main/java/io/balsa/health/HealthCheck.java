@@ -79,6 +79,11 @@ public final class HealthCheck {
         if (observations.members().isEmpty()) {
             return withoutMembers(observer);
         }
+        Report own = observations.reports().get(observer);
+        if (own != null && own.status().has("claimedBy")) {
+            findings.add(claimed(observer, observerAddress(), own.status().text("claimedBy")));
+            return result(Verdict.UNAVAILABLE, 0, "Another cluster lists " + observer + " as a member.");
+        }
         if (stalledMillis(observer) > 0) {
             return withStuckObserver(observer);
         }
@@ -103,6 +108,18 @@ public final class HealthCheck {
         ServerChecks.authentication(observations.reports().values()).ifPresent(findings::add);
         findings.addAll(SharedSettings.differences(observations.reports().values()));
         return verdict();
+    }
+
+    /** Describes a server that has formed its own cluster by accident, while {@code claimant} lists it as a member. */
+    public static Finding claimed(String server, String raftAddress, String claimant) {
+        return new Finding(
+                "second-cluster",
+                server,
+                "the server rejects requests, because it formed its own cluster for lack of --peers or --join, and "
+                        + claimant + " lists it as a member of another",
+                "To rejoin that cluster, stop the server, move the contents of its data directory elsewhere, and start it"
+                        + " with --join. To keep it separate, with its data, restart it with --peers " + server + "="
+                        + raftAddress);
     }
 
     private ClusterHealth withoutMembers(String observer) {

@@ -225,6 +225,7 @@ final class Dispatcher {
             exchange.response().closesConnection = true;
             throw new Refused(Problem.stopping());
         }
+        routes.precheck(exchange);
         if (exchange.head().expectsContinue() && route.hasRedirected(exchange)) {
             return;
         }

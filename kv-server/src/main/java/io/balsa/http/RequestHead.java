@@ -19,6 +19,7 @@ public final class RequestHead {
     private @Nullable String origin;
     private @Nullable String fetchSite;
     private @Nullable String contentType;
+    private @Nullable String cluster;
     private boolean expectsContinue;
     private boolean partial;
     private boolean forward;
@@ -104,6 +105,11 @@ public final class RequestHead {
 
     public @Nullable String contentType() {
         return contentType;
+    }
+
+    /** Returns {@code Raft-Cluster}: the UUID of the cluster that the client expects. */
+    public @Nullable String cluster() {
+        return cluster;
     }
 
     /** Returns whether {@code Raft-Forward} is set, the header form of {@link Route#FORWARD}. */
@@ -199,6 +205,11 @@ public final class RequestHead {
     private void parseHeaderOfLength12(String name, String value) {
         if (name.equalsIgnoreCase("Content-Type")) {
             contentType = value;
+        } else if (name.equalsIgnoreCase("Raft-Cluster")) {
+            if (cluster != null) {
+                throw bad("duplicate Raft-Cluster header");
+            }
+            cluster = value;
         } else if (name.equalsIgnoreCase("Raft-Forward")) {
             forward = value.equals("true");
             if (!forward && !value.equals("false")) {

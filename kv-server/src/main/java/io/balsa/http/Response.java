@@ -162,9 +162,9 @@ public final class Response {
         CharSequence cacheControl = streams
                 ? CacheControl.NO_STORE
                 : CacheControl.of(exchange.request().method(), status);
-        List<CharSequence> common = exchange.dispatcher.routes.commonHeaders();
-        for (int i = 0; i < common.size(); i += 2) {
-            headers.set(common.get(i), common.get(i + 1));
+        List<Routes.CommonHeader> common = exchange.dispatcher.routes.commonHeaders();
+        for (int i = 0; i < common.size(); i++) {
+            headers.set(common.get(i).name(), common.get(i).value().get());
         }
         headers.set(Headers.DATE, exchange.dispatcher.headerValues.date());
         if (cacheControl != null) {

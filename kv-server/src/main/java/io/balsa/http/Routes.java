@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,15 +39,18 @@ public final class Routes {
         Consumer<Exchange> protect(Route.Permission permission, Consumer<Exchange> handler);
     }
 
+    record CommonHeader(CharSequence name, Supplier<CharSequence> value) {}
+
     private final HttpConfig config;
     private final Metrics metrics;
     private final Loop loop;
     private final Map<String, Resource> constant = new HashMap<>();
     private final List<Resource> variable = new ArrayList<>();
     private final List<Parameter> parameters = new ArrayList<>();
-    private final List<CharSequence> commonHeaders = new ArrayList<>();
+    private final List<CommonHeader> commonHeaders = new ArrayList<>();
     private final List<Route> registered = new ArrayList<>();
     private @Nullable Guard guard;
+    private Consumer<Exchange> precheck = exchange -> {};
     private Function<Exchange, @Nullable String> users = exchange -> null;
 
     Routes(HttpConfig config, Metrics metrics, Loop loop) {
@@ -147,12 +151,25 @@ public final class Routes {
 
     /** Adds a header to every response, including errors. */
     public void commonHeader(CharSequence name, CharSequence value) {
-        commonHeaders.add(name);
-        commonHeaders.add(value);
+        commonHeader(name, () -> value);
     }
 
-    /** Returns the headers of every response, as alternating names and values. */
-    List<CharSequence> commonHeaders() {
+    /** Adds a header whose value can change to every response. */
+    public void commonHeader(CharSequence name, Supplier<CharSequence> value) {
+        commonHeaders.add(new CommonHeader(name, value));
+    }
+
+    /** Sets a check that may throw {@link Refused} before any request is redirected, authorized or handled. */
+    public void precheckedBy(Consumer<Exchange> check) {
+        precheck = check;
+    }
+
+    void precheck(Exchange exchange) {
+        precheck.accept(exchange);
+    }
+
+    /** Returns the headers of every response. */
+    List<CommonHeader> commonHeaders() {
         return commonHeaders;
     }
 

@@ -320,7 +320,7 @@ public final class ServerOptions {
             SortedMap<NodeId, HostAndPort> configured = peers(self, raftAddress);
             return new ServerConfig(
                     self,
-                    new ServerConfig.Cluster(clusterId, join, configured),
+                    new ServerConfig.Cluster(clusterId, join, configured, !join && peers == null),
                     new ServerConfig.Addresses(
                             httpAddress,
                             httpUrl,

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -94,7 +95,8 @@ record SingleNodeCluster(String id, String raft) {
     /** Creates a membership entry with the directory's server as the only voter. */
     private LogEntry membership(DataDirectory directory, long index, long term, int commandVersion) {
         Member self = new Member(directory.node(), Member.Role.VOTER, directory.id(), raft);
-        Membership alone = new Membership(0, id, commandVersion, List.of(self));
+        Membership alone = new Membership(0, id, commandVersion, List.of(self))
+                .withClusterUuid(UUID.randomUUID().toString());
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
     }
 

@@ -18,8 +18,12 @@ public final class Membership {
     /** The membership of a server that does not know its cluster's members yet. */
     public static final Membership NONE = new Membership(0, "", List.of());
 
+    /** Marks a UUID in place of the cluster ID, which cannot contain control characters. */
+    private static final String UUID_PREFIX = "\0";
+
     private final long revision;
     private final String clusterId;
+    private final String clusterUuid;
     private final int commandVersion;
     private final List<Member> members;
     private final List<NodeId> voters;
@@ -36,6 +40,7 @@ public final class Membership {
     public Membership(long revision, String clusterId, int commandVersion, Collection<Member> members) {
         this.revision = revision;
         this.clusterId = clusterId;
+        this.clusterUuid = clusterId.startsWith(UUID_PREFIX) ? clusterId.substring(UUID_PREFIX.length()) : "";
         this.commandVersion = commandVersion;
         this.members = members.stream()
                 .sorted((one, other) -> one.id().compareTo(other.id()))
@@ -68,8 +73,18 @@ public final class Membership {
         return revision;
     }
 
+    /** Returns the cluster's name or its encoded UUID. Older releases preserve this field without reading it. */
     public String clusterId() {
         return clusterId;
+    }
+
+    /** Returns the cluster's UUID, or an empty string if this membership has none. */
+    public String clusterUuid() {
+        return clusterUuid;
+    }
+
+    public Membership withClusterUuid(String uuid) {
+        return new Membership(revision, UUID_PREFIX + uuid, commandVersion, members);
     }
 
     /**

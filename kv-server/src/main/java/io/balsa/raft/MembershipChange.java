@@ -22,6 +22,9 @@ public sealed interface MembershipChange {
     /** Requires every member to support this version of the state machine's commands from now on. */
     record RequireCommandVersion(int commandVersion) implements MembershipChange {}
 
+    /** Gives a UUID to a cluster whose membership an older release has written. */
+    record AssignClusterUuid(String uuid) implements MembershipChange {}
+
     /** The expected revision of an unconditional change. */
     long ANY_REVISION = -1;
 }

@@ -63,6 +63,9 @@ final class MembershipChanges {
         if (change instanceof MembershipChange.RequireCommandVersion require) {
             return append(current.withCommandVersion(require.commandVersion()));
         }
+        if (change instanceof MembershipChange.AssignClusterUuid assign) {
+            return append(current.clusterUuid().isEmpty() ? current.withClusterUuid(assign.uuid()) : current);
+        }
         throw new AssertionError(change);
     }
 

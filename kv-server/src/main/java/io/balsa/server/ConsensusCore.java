@@ -14,6 +14,7 @@ import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.Raft;
 import io.balsa.raft.ReadLeaseConfig;
+import io.balsa.server.cluster.ClusterIdentity;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.Store;
 import java.security.SecureRandom;
@@ -36,7 +37,7 @@ final class ConsensusCore {
         Membership first = store.directory().initialMembership();
         this.membership = recorded != null
                 ? MembershipCodec.decode(recorded.index(), recorded.command())
-                : first == null ? Membership.NONE : first;
+                : first == null ? Membership.NONE : ClusterIdentity.withFoundersUuid(first);
     }
 
     /** Returns the last applied membership, or else the initial one, or an empty one if the server has neither. */

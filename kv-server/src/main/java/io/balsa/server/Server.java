@@ -30,6 +30,7 @@ import io.balsa.server.auth.TokenExpiry;
 import io.balsa.server.check.ExposureCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.cluster.AddressUpdater;
+import io.balsa.server.cluster.ClaimGuard;
 import io.balsa.server.cluster.JoinGuard;
 import io.balsa.server.cluster.Peers;
 import io.balsa.server.cluster.RaftLeaderTransfer;
@@ -247,7 +248,12 @@ public final class Server implements AutoCloseable {
     }
 
     private Node guarded(Node node) {
-        Node joined = config.cluster().join() ? new JoinGuard(node) : node;
+        Node joined = node;
+        if (config.cluster().join()) {
+            joined = new JoinGuard(node);
+        } else if (config.cluster().isImplicit()) {
+            joined = new ClaimGuard(node, () -> peers.claimedBy() != null);
+        }
         return config.access().authEnabled() ? new AuthenticationGuard(joined) : joined;
     }
 
@@ -264,7 +270,14 @@ public final class Server implements AutoCloseable {
 
     private ClientServices clientServices(Node node, ForwardingNode forwarding, Budgets budgets) {
         return new ClientServices(
-                new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy, vitals::vitals),
+                new ClusterView(
+                        store.directory()::clusterId,
+                        peers.identity()::uuid,
+                        node,
+                        peers::httpUrlOf,
+                        peers::removedBy,
+                        peers::claimedBy,
+                        vitals::vitals),
                 guarded(forwarding),
                 new RaftLeaderTransfer(vertx, forwarding, true),
                 raftThread::lastTurnAgeMillis,
@@ -343,7 +356,8 @@ public final class Server implements AutoCloseable {
                 .start(
                         new MissingFilesCheck(
                                 config.id(), store.openFiles(config.dataDirectory()), raftThread::dataMissing),
-                        quarantine);
+                        quarantine,
+                        peers.identity()::maintain);
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();
@@ -435,7 +449,11 @@ public final class Server implements AutoCloseable {
 
     /** Returns whether {@code /readyz} would succeed, and authentication has been enabled if it is configured. */
     public boolean isReady() {
-        return new ProbeService(raftThread, store.directory().id(), raftThread::lastTurnAgeMillis, api.replay())
+        return new ProbeService(
+                                shared.cluster().node(),
+                                store.directory().id(),
+                                raftThread::lastTurnAgeMillis,
+                                api.replay())
                         .isReady()
                 && !(config.access().authEnabled() && AuthenticationGuard.isPending(raftThread.access()));
     }

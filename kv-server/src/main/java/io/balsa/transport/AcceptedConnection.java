@@ -35,6 +35,7 @@ final class AcceptedConnection {
     private long lastReadNanos;
     private long pings;
     private boolean isClosed;
+    private boolean hasRequestedUuid;
     private long helloTimer;
     private int requestsInFlight;
 
@@ -112,7 +113,7 @@ final class AcceptedConnection {
                     acceptor.onStallNotice(this, frame);
                 } else if (peer == null) {
                     onHello(Hello.decode(frame));
-                } else if (isPing(frame)) {
+                } else if (Frame.isEmpty(frame, Frame.PING)) {
                     pings++;
                     sendPong();
                 } else if (isRequest(frame)) {
@@ -127,7 +128,7 @@ final class AcceptedConnection {
             acceptor.closeMalformed(this, peer, String.valueOf(malformed.getMessage()));
         } catch (HandshakeRejectedException refused) {
             // The peer uses another protocol version, so its ID is unknown. It reads only the rejection reason.
-            Hello answer = acceptor.helloTo(acceptor.self(), false);
+            Hello answer = acceptor.helloTo(acceptor.self(), false).withoutClusterUuid();
             rejectAndClose(answer.rejecting(answer.to(), String.valueOf(refused.getMessage())));
         }
         if (!envelopes.isEmpty()) {
@@ -137,8 +138,14 @@ final class AcceptedConnection {
     }
 
     private void onHello(Hello hello) {
+        if (hello.offersClusterUuid() && !hasRequestedUuid) {
+            hasRequestedUuid = true;
+            Wire.write(socket, Frame.HEADER_BYTES, out -> Frame.empty(out, Frame.UUID_WANTED));
+            return;
+        }
         String refusal = acceptor.admitDialler(this, hello);
-        Hello answer = acceptor.helloTo(hello.from(), !hello.processId().isEmpty());
+        Hello own = acceptor.helloTo(hello.from(), !hello.processId().isEmpty());
+        Hello answer = hello.clusterUuid() == null ? own.withoutClusterUuid() : own;
         if (refusal != null) {
             rejectAndClose(answer.rejecting(hello.from(), refusal));
             return;
@@ -157,11 +164,6 @@ final class AcceptedConnection {
         isClosed = true;
         Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, rejection::encode)
                 .onComplete(written -> acceptor.reject(this, rejection.rejection()));
-    }
-
-    private static boolean isPing(ByteBuffer frame) {
-        int at = frame.position();
-        return frame.remaining() == 2 && frame.get(at) == Frame.VERSION && frame.get(at + 1) == Frame.PING;
     }
 
     private static boolean isRequest(ByteBuffer frame) {

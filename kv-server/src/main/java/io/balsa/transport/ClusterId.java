@@ -63,7 +63,7 @@ final class ClusterId {
         }
     }
 
-    private static boolean isFromLeader(Envelope envelope) {
+    static boolean isFromLeader(Envelope envelope) {
         return envelope.message() instanceof Message.AppendEntries
                 || envelope.message() instanceof Message.InstallSnapshot;
     }

@@ -61,7 +61,16 @@ final class Frame {
     /** See {@link StallNotices}. Sent only to peers whose status report shows that they support it. */
     static final byte STALLED = 23;
 
+    /** The acceptor's request for a second {@link Hello}, with the cluster UUID. It has no body. */
+    static final byte UUID_WANTED = 24;
+
     private Frame() {}
+
+    /** Returns whether {@code frame} has this kind and no body. */
+    static boolean isEmpty(ByteBuffer frame, byte kind) {
+        int at = frame.position();
+        return frame.remaining() == 2 && frame.get(at) == VERSION && frame.get(at + 1) == kind;
+    }
 
     /** Starts a frame in {@code out} and returns its start index. The caller writes the body and calls {@link #end}. */
     static int begin(ByteBuf out, byte kind) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   magic | rejection reason | from | to | cluster ID | directory ID | Raft address | HTTP URL |
- *   expected directory ID | lastLogIndex | flags
+ *   expected directory ID | lastLogIndex | flags | cluster UUID (optional)
  *
  *   magic: "BALS"; from, to: int; lastLogIndex: long; strings: length (2 bytes) and UTF-8 without control characters
  *   flags (1 byte): dialsBack (0 or 1), plus 2 * commandVersion if that version is at least 2
@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A hello without a rejection reason may carry {@value #PROCESS_PREFIX} and a process ID in that field, because
  * older releases accept no additional field but ignore this one in a dialler's hello. A response has a process ID only
  * if the dialler sent one.
+ *
+ * <p>For the same reason, a dialler's first hello omits the cluster UUID. If its process ID ends with
+ * {@value #OFFERS_UUID}, the acceptor responds with {@link Frame#UUID_WANTED}, and both sides then send a hello
+ * with that field.
  *
  * <p>The first release supports only command version 1, and reads any last byte other than 1 as
  * {@code dialsBack = false}. A server that dials back to such a peer therefore reports command version 1.
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param commandVersion the newest command version that the sender supports, from 1 to {@value #COMMAND_VERSION_MAX}
  * @param rejection the reason for rejecting the dialler; empty if it is accepted, and in the dialler's own hello
  * @param processId a random ID that changes with each start of the sender, or empty if it is not sent
+ * @param clusterUuid the UUID of the sender's cluster; empty if the sender knows none, and null if the field is omitted
  */
 record Hello(
         NodeId from,
@@ -56,7 +61,8 @@ record Hello(
         boolean dialsBack,
         int commandVersion,
         String rejection,
-        String processId) {
+        String processId,
+        @Nullable String clusterUuid) {
     static final int LENGTH_MAX = 4096;
 
     static final int TEXT_BYTES_MAX = 512;
@@ -64,6 +70,7 @@ record Hello(
     static final int COMMAND_VERSION_MAX = 127;
 
     static final String LEARNER_SUFFIX = "/learner";
+    static final String OFFERS_UUID = "+uuid";
 
     private static final int MAGIC = 0x42414c53;
 
@@ -106,7 +113,35 @@ record Hello(
                 dialsBack,
                 commandVersion,
                 reason,
-                "");
+                "",
+                clusterUuid);
+    }
+
+    /** Returns a copy that older releases can read. */
+    Hello withoutClusterUuid() {
+        return new Hello(
+                from,
+                to,
+                clusterId,
+                dataDirectoryId,
+                raftAddress,
+                httpUrl,
+                expectedDirectoryId,
+                lastLogIndex,
+                dialsBack,
+                commandVersion,
+                rejection,
+                processId,
+                null);
+    }
+
+    /** Returns whether the sender would repeat this hello with its cluster UUID. */
+    boolean offersClusterUuid() {
+        return clusterUuid == null && processId.endsWith(OFFERS_UUID);
+    }
+
+    String clusterUuidOrEmpty() {
+        return clusterUuid == null ? "" : clusterUuid;
     }
 
     /** Returns the sender's process ID, or for older releases a substitute made of its directory ID and addresses. */
@@ -133,6 +168,9 @@ record Hello(
         writeText(out, httpUrl);
         writeText(out, expectedDirectoryId);
         out.writeLong(lastLogIndex).writeByte((dialsBack ? 1 : 0) + (commandVersion > 1 ? 2 * commandVersion : 0));
+        if (clusterUuid != null) {
+            writeText(out, clusterUuid);
+        }
         Frame.end(out, start);
     }
 
@@ -173,7 +211,8 @@ record Hello(
                     last % 2 == 1,
                     Math.max(1, last / 2),
                     rejection,
-                    hasProcessId ? note.substring(PROCESS_PREFIX.length()) : "");
+                    hasProcessId ? note.substring(PROCESS_PREFIX.length()) : "",
+                    frame.hasRemaining() ? readText(frame) : null);
             if (frame.hasRemaining()) {
                 throw new MalformedFrameException(frame.remaining() + " bytes left over after the handshake");
             }

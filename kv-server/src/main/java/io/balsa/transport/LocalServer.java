@@ -22,6 +22,20 @@ public interface LocalServer {
     /** Called with the peer's handshake each time a connection is established, in either direction. */
     void onHandshake(PeerInfo peerInfo);
 
+    /** Returns the UUID of this server's cluster, or an empty string if it is unknown. */
+    String clusterUuid();
+
+    /** Called with a leader's cluster UUID before its first message is delivered, if this server has none. */
+    void adoptClusterUuid(String uuid);
+
+    /**
+     * Returns the reason why a peer belongs to another cluster, or null if it is acceptable.
+     *
+     * @param peerUuid empty if the peer has reported none
+     */
+    @Nullable
+    String checkCluster(PeerInfo peer, String peerUuid);
+
     /** Returns this server's last log index, which may be slightly outdated. */
     long lastLogIndex();
 

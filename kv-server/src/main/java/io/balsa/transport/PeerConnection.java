@@ -294,7 +294,7 @@ final class PeerConnection {
         Wire.write(
                 connected,
                 Hello.LENGTH_MAX + Frame.PREFIX_BYTES,
-                out -> hello.get().encode(out));
+                out -> hello.get().withoutClusterUuid().encode(out));
     }
 
     private void receive(NetSocket from, FrameReader reader, Buffer chunk) {
@@ -304,7 +304,9 @@ final class PeerConnection {
         try {
             reader.add(chunk);
             for (ByteBuffer frame = reader.next(); frame != null && from == socket; frame = reader.next()) {
-                if (state == State.GREETING) {
+                if (state == State.GREETING && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
+                    Wire.write(from, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.get()::encode);
+                } else if (state == State.GREETING) {
                     completeHandshake(Hello.decode(frame));
                     reader.lengthMax(Frame.LENGTH_MAX);
                 } else {

@@ -19,6 +19,16 @@ public record PeerInfo(
         String httpUrl,
         String expectedDirectoryId,
         long lastLogIndex) {
+    /** Returns whether the peer lists this server as a member with the given data directory. */
+    public boolean expects(String ownDirectoryId) {
+        return expectedDirectoryId.equals(ownDirectoryId) || expectsLearner(ownDirectoryId);
+    }
+
+    /** Returns whether the peer lists this server as a member with another data directory. */
+    public boolean expectsOtherThan(String ownDirectoryId) {
+        return !expectedDirectoryId.isEmpty() && !expects(ownDirectoryId);
+    }
+
     /** Returns whether the peer lists this server as a learner with the given data directory. */
     public boolean expectsLearner(String ownDirectoryId) {
         return expectedDirectoryId.equals(ownDirectoryId + Hello.LEARNER_SUFFIX);

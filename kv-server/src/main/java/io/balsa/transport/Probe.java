@@ -54,15 +54,17 @@ final class Probe {
         });
         socket.closeHandler(closed ->
                 fail(address + " closed the connection; check that this is the Raft address of a Balsa server"));
-        socket.handler(chunk -> onData(reader, chunk));
-        Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
+        socket.handler(chunk -> onData(socket, reader, chunk));
+        Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.withoutClusterUuid()::encode);
     }
 
-    private void onData(FrameReader reader, Buffer chunk) {
+    private void onData(NetSocket socket, FrameReader reader, Buffer chunk) {
         try {
             reader.add(chunk);
             ByteBuffer frame = reader.next();
-            if (frame != null) {
+            if (frame != null && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
+                Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
+            } else if (frame != null) {
                 checkResponse(Hello.decode(frame));
             }
         } catch (MalformedFrameException | HandshakeRejectedException invalid) {
@@ -78,7 +80,10 @@ final class Probe {
         } else if (!response.from().equals(expected)) {
             fail(response.from() + " is at " + address + ", not " + expected);
         } else if (!response.rejection().isEmpty()) {
-            fail(expected + " at " + address + " rejected the connection: " + response.rejection());
+            fail(expected + " at " + address + " rejected the connection: " + response.rejection()
+                    + (response.lastLogIndex() > 0
+                            ? "; to add it, start it with an empty data directory and --join"
+                            : ""));
         } else {
             String rejection = validator.checkHello(response);
             if (rejection == null) {

@@ -76,7 +76,7 @@ public final class TcpTransport implements Transport {
     private final OutdatedPeers outdated;
     private final PeerVersions versions = new PeerVersions();
     private final StallNotices stallNotices;
-    private final String processId = UUID.randomUUID().toString();
+    private final String processId = UUID.randomUUID() + Hello.OFFERS_UUID;
     /** The outbound connections. Modified only on the event loop. */
     private final ConcurrentSkipListMap<NodeId, PeerConnection> connections = new ConcurrentSkipListMap<>();
 
@@ -183,7 +183,8 @@ public final class TcpTransport implements Transport {
                 dialsBack,
                 commandVersion,
                 "",
-                withProcessId ? processId : "");
+                withProcessId ? processId : "",
+                local.clusterUuid());
     }
 
     /** Updates the membership and connects to its members. Any thread may call it, but not concurrently. */
@@ -440,19 +441,37 @@ public final class TcpTransport implements Transport {
 
     /** Validates handshakes and handles the events of connections. */
     private final class ConnectionEvents implements Acceptor.Listener {
+        /** The cluster UUID with which the established connections were last compared. */
+        private String checkedUuid = "";
+
         @Override
         public void onHelloReceived(Hello hello) {
             if (clusterId.offer(hello, acceptor.hasPeers())) {
-                acceptor.disconnectPeers();
-                inboundPeers.clear();
-                hellos.clear();
-                connectToPeers();
+                reconnectAll();
             }
+        }
+
+        private void reconnectAll() {
+            acceptor.disconnectPeers();
+            connections.values().forEach(PeerConnection::close);
+            connections.clear();
+            dialledBack.clear();
+            inboundPeers.clear();
+            hellos.clear();
+            connectToPeers();
+        }
+
+        private @Nullable String checkCluster(Hello hello) {
+            return hello.to().equals(config.self())
+                    ? local.checkCluster(hello.peerInfo(), hello.clusterUuidOrEmpty())
+                    : null;
         }
 
         @Override
         public @Nullable String checkHello(Hello hello) {
-            String mismatch = helloResponseTo(hello.from(), false).mismatch(hello);
+            String otherCluster = checkCluster(hello);
+            String otherName = helloResponseTo(hello.from(), false).mismatch(hello);
+            String mismatch = otherName == null ? otherCluster : otherName;
             int required = membership.commandVersion();
             return mismatch != null || hello.commandVersion() >= required
                     ? mismatch
@@ -515,7 +534,29 @@ public final class TcpTransport implements Transport {
         @Override
         public void receive(List<Envelope> envelopes) {
             clusterId.beforeDelivery(envelopes);
+            String uuid = adoptUuidOfLeader(envelopes);
+            if (!uuid.equals(checkedUuid)) {
+                // While this server had no UUID, it accepted the servers of any cluster.
+                checkedUuid = uuid;
+                if (hellos.values().stream().anyMatch(hello -> checkCluster(hello) != null)) {
+                    reconnectAll();
+                    return;
+                }
+            }
             local.receive(envelopes);
+        }
+
+        /** Adopts the sender's cluster UUID if it is a leader and this server has none. Returns this server's UUID. */
+        private String adoptUuidOfLeader(List<Envelope> envelopes) {
+            String own = local.clusterUuid();
+            Hello sender = own.isEmpty() ? hellos.get(envelopes.get(0).from()) : null;
+            if (sender == null
+                    || sender.clusterUuidOrEmpty().isEmpty()
+                    || envelopes.stream().noneMatch(ClusterId::isFromLeader)) {
+                return own;
+            }
+            local.adoptClusterUuid(sender.clusterUuidOrEmpty());
+            return sender.clusterUuidOrEmpty();
         }
 
         @Override

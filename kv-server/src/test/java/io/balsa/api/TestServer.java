@@ -83,6 +83,8 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     /** The peer that has reported this server's removal, or null. */
     public volatile @Nullable NodeId removedBy;
 
+    public volatile String clusterUuid = "3f2b8c1e-7a54-4d09-9e61-0c5d2a7b4f18";
+
     public volatile @Nullable SpaceAlarm spaceAlarm;
     public volatile @Nullable String otherUrl = OTHER_URL;
     public final TestJournals journals = new TestJournals();
@@ -129,9 +131,11 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         Api service = new Api(
                 new ClusterView(
                         () -> "4f1d",
+                        () -> clusterUuid,
                         new SpaceGuard(node, () -> spaceAlarm, Observer.NONE),
                         id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
                         () -> removedBy,
+                        () -> null,
                         () -> vitals),
                 new LocalSettings("d1", false, () -> null),
                 new StoreView(

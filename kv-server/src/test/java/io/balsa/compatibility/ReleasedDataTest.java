@@ -87,7 +87,9 @@ final class ReleasedDataTest {
         assertThat(address.find()).isTrue();
         ServerProcess server = new Build("today", ServerProcess.java())
                 .server(id, data, work.resolve("log"), "--advertise-raft=" + address.group(1));
-        assertThat(missing(questions, server, false)).as("at the first start").isEmpty();
+        assertThat(missing(questions, server, false))
+                .as("at the first start")
+                .allMatch(ReleasedDataTest::isDueToUuidEntry);
         // Now it is today's own directory, and its log has gone on.
         List<Exchange> aboutData = new ArrayList<>(questions);
         aboutData.removeIf(question -> question.requestLine().matches("GET /v1/(cluster|status)"));
@@ -97,11 +99,33 @@ final class ReleasedDataTest {
         assertThat(missing(aboutData, server, true)).as("at the second start").isEmpty();
     }
 
+    /** Returns whether a difference results from the one membership entry that gives an upgraded cluster its UUID. */
+    private static boolean isDueToUuidEntry(String difference) {
+        Matcher changed = Pattern.compile(
+                        "GET /v1/(?:cluster|status): .*\\b(\\w+) was \"?(\\d+)\"? and is \"?(\\d+)\"?")
+                .matcher(difference);
+        if (!changed.matches()) {
+            return false;
+        }
+        long increase = Long.parseLong(changed.group(3)) - Long.parseLong(changed.group(2));
+        return switch (changed.group(1)) {
+            case "ETag", "membershipRevision" -> increase > 0;
+            case "lastLogIndex", "commitIndex", "lastApplied", "matchIndex" -> increase == 1;
+            default -> false;
+        };
+    }
+
     private static List<String> missing(List<Exchange> questions, ServerProcess server, boolean thenHistory)
             throws Exception {
         Build.start(server);
         List<String> missing = new ArrayList<>();
         try {
+            Build.await(
+                    "the cluster has a UUID",
+                    () -> Exchange.of("GET /version", "")
+                            .sendTo(server)
+                            .responseBody()
+                            .contains("\"clusterUuid\":\""));
             List<Exchange> answers = Exchange.replay(questions, server);
             for (int i = 0; i < questions.size(); i++) {
                 missing.addAll(questions.get(i).missingIn(answers.get(i)));

@@ -236,7 +236,7 @@ final class StartupCheckTest {
         Member self = new Member(N1, Member.Role.VOTER, "d1", node.raft);
         Member learner = new Member(new NodeId(2), Member.Role.JOINING, "d2", "h:2");
         try (DataDirectory data = DataDirectory.open(node.data, "home", N1)) {
-            data.storeInitialMembership(new Membership(0, "home", List.of(self)));
+            data.storeInitialMembership(new Membership(0, "home", List.of(self)), false);
             data.recordVoters(new Membership(1, "home", List.of(self, learner)));
             assertThat(node.check(peers).output()).startsWith("the configuration is valid");
             data.recordVoters(Membership.of(N1));

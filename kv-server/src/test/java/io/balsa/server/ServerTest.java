@@ -55,7 +55,7 @@ final class ServerTest {
         server = Server.start(
                 new ServerConfig(
                         SELF,
-                        new ServerConfig.Cluster("test", false, peers),
+                        new ServerConfig.Cluster("test", false, peers, false),
                         new ServerConfig.Addresses(
                                 HostAndPort.create("127.0.0.1", 0),
                                 "http://127.0.0.1",

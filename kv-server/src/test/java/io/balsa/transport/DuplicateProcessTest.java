@@ -188,7 +188,8 @@ final class DuplicateProcessTest extends TransportFixture {
     }
 
     private static Hello hello(HostAndPort address, String processId) {
-        return new Hello(N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, 1, "", processId);
+        return new Hello(
+                N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, 1, "", processId, null);
     }
 
     private static void await(Callable<Boolean> condition) {

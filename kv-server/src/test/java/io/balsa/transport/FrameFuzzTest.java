@@ -20,7 +20,7 @@ final class FrameFuzzTest implements FuzzTest {
     public List<byte[]> examples() {
         List<byte[]> examples = new ArrayList<>();
         Hello hello = new Hello(
-                new NodeId(1), new NodeId(2), "home", "d-1", "h:1", "http://h:2", "d-2", 5, true, 3, "no", "");
+                new NodeId(1), new NodeId(2), "home", "d-1", "h:1", "http://h:2", "d-2", 5, true, 3, "no", "", null);
         examples.add(content(hello(hello)));
         RandomMessages messages = new RandomMessages(new SplittableRandom(1));
         for (int kind = 0; kind < RandomMessages.KINDS; kind++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class HelloTest {
     private static final Hello HELLO = new Hello(
-            new NodeId(1), new NodeId(2), "home", "d-17", "", "http://127.0.0.1:8081", "", 0, false, 1, "", "");
+            new NodeId(1), new NodeId(2), "home", "d-17", "", "http://127.0.0.1:8081", "", 0, false, 1, "", "", null);
 
     private static ByteBuffer frame(Hello hello) {
         ByteBuf out = Unpooled.buffer();
@@ -34,8 +34,8 @@ final class HelloTest {
     void commandVersionEncodingIsCompatibleWithTheFirstRelease() throws Exception {
         for (boolean dialsBack : new boolean[] {false, true}) {
             for (int version : new int[] {1, 2, Hello.COMMAND_VERSION_MAX}) {
-                Hello hello =
-                        new Hello(new NodeId(1), new NodeId(2), "home", "d", "", "", "", 0, dialsBack, version, "", "");
+                Hello hello = new Hello(
+                        new NodeId(1), new NodeId(2), "home", "d", "", "", "", 0, dialsBack, version, "", "", null);
                 ByteBuffer frame = frame(hello);
                 byte last = frame.get(frame.limit() - 1);
                 assertThat(Hello.decode(frame)).isEqualTo(hello);
@@ -56,7 +56,19 @@ final class HelloTest {
     void helloWithMaximumLengthFieldsFitsTheFrameSizeLimit() {
         String longest = "x".repeat(Hello.TEXT_BYTES_MAX);
         Hello hello = new Hello(
-                new NodeId(1), new NodeId(2), longest, longest, longest, longest, longest, 0, false, 1, longest, "");
+                new NodeId(1),
+                new NodeId(2),
+                longest,
+                longest,
+                longest,
+                longest,
+                longest,
+                0,
+                false,
+                1,
+                longest,
+                "",
+                null);
         assertThat(frame(hello).remaining()).isLessThanOrEqualTo(Hello.LENGTH_MAX);
     }
 
@@ -105,22 +117,22 @@ final class HelloTest {
 
     @Test
     void handshakeWithAWrongClusterOrNodeIdReportsExpectedAndActualValues() {
-        Hello stranger = new Hello(new NodeId(2), new NodeId(1), "away", "d-2", "", "", "", 0, false, 1, "", "");
+        Hello stranger = new Hello(new NodeId(2), new NodeId(1), "away", "d-2", "", "", "", 0, false, 1, "", "", null);
         assertThat(HELLO.mismatch(stranger)).isEqualTo("n2 belongs to cluster 'away', n1 to cluster 'home'");
-        Hello lost = new Hello(new NodeId(2), new NodeId(5), "home", "d-2", "", "", "", 0, false, 1, "", "");
+        Hello lost = new Hello(new NodeId(2), new NodeId(5), "home", "d-2", "", "", "", 0, false, 1, "", "", null);
         assertThat(HELLO.mismatch(lost)).startsWith("n2 expected n5 at this address but found n1");
         assertThat(HELLO.mismatch(
-                        new Hello(new NodeId(2), new NodeId(1), "home", "d-2", "", "", "", 0, false, 1, "", "")))
+                        new Hello(new NodeId(2), new NodeId(1), "home", "d-2", "", "", "", 0, false, 1, "", "", null)))
                 .isNull();
     }
 
     @Test
     void overlongOrMultilineFieldsAreRejected() {
         NodeId first = new NodeId(1);
-        assertThatThrownBy(() -> new Hello(first, first, "a\nb", "", "", "", "", 0, false, 1, "", ""))
+        assertThatThrownBy(() -> new Hello(first, first, "a\nb", "", "", "", "", 0, false, 1, "", "", null))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Hello(
-                        first, first, "x".repeat(Hello.TEXT_BYTES_MAX + 1), "", "", "", "", 0, false, 1, "", ""))
+                        first, first, "x".repeat(Hello.TEXT_BYTES_MAX + 1), "", "", "", "", 0, false, 1, "", "", null))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

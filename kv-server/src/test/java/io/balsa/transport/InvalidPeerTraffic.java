@@ -34,8 +34,8 @@ public final class InvalidPeerTraffic {
 
     private byte[] hello(String cluster, NodeId to) {
         NodeId from = new NodeId(100 + random.nextInt(3));
-        Hello hello =
-                new Hello(from, to, cluster, "d-" + random.nextInt(3), "", "", "", random.nextInt(9), true, 3, "", "");
+        Hello hello = new Hello(
+                from, to, cluster, "d-" + random.nextInt(3), "", "", "", random.nextInt(9), true, 3, "", "", null);
         return bytes(hello::encode);
     }
 

@@ -50,6 +50,34 @@ final class PeerHandshakeTest extends TransportFixture {
     }
 
     @Test
+    void peerIsDroppedOnceThisServerLearnsAnotherClusterUuid() throws Exception {
+        Server first = new Server(N1, "home");
+        first.clusterUuid = "one";
+        Server second = new Server(N2, "home");
+        first.awaitConnected(N2);
+        second.awaitConnected(N1);
+
+        second.clusterUuid = "two";
+        first.send(N2, 1);
+
+        await().until(() -> second.transport.stats().refusals() > 0);
+        assertThat(second.received).isEmpty();
+        assertThat(second.transport.isConnectedTo(N1)).isFalse();
+    }
+
+    @Test
+    void olderReleaseIsNotSentTheClusterUuid() throws Exception {
+        Server first = new Server(N1, "home");
+        first.clusterUuid = "one";
+        try (RawPeer older = RawPeer.dial(first.port)) {
+            older.send(helloToFirst(N2));
+            Hello response = older.readHello();
+            assertThat(response.rejection()).isEmpty();
+            assertThat(response.clusterUuid()).isNull();
+        }
+    }
+
+    @Test
     void duplicateIdWrongRecipientAndOtherProtocolVersionAreRejected() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer double_ = RawPeer.dial(first.port);
@@ -58,7 +86,7 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(double_.awaitClose()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
-        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, "", ""));
+        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, "", "", null));
         assertThat(lost.readHello().rejection()).startsWith("n2 expected n3 at this address but found n1");
         assertThat(lost.awaitClose()).isTrue();
 

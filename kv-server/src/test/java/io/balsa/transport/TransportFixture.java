@@ -58,6 +58,7 @@ abstract class TransportFixture {
         final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
         final Queue<NodeId> closed = new ConcurrentLinkedQueue<>();
         final Queue<PeerInfo> handshakes = new ConcurrentLinkedQueue<>();
+        volatile String clusterUuid = "";
         final int port;
 
         volatile @Nullable SpaceAlarm spaceAlarm;
@@ -113,6 +114,21 @@ abstract class TransportFixture {
         @Override
         public void onHandshake(PeerInfo peer) {
             handshakes.add(peer);
+        }
+
+        @Override
+        public String clusterUuid() {
+            return clusterUuid;
+        }
+
+        @Override
+        public void adoptClusterUuid(String uuid) {
+            clusterUuid = uuid;
+        }
+
+        @Override
+        public @Nullable String checkCluster(PeerInfo peer, String peerUuid) {
+            return clusterUuid.isEmpty() || peerUuid.isEmpty() || peerUuid.equals(clusterUuid) ? null : "another UUID";
         }
 
         @Override
@@ -190,7 +206,7 @@ abstract class TransportFixture {
     }
 
     Hello helloToFirst(NodeId from) {
-        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, 1, "", "");
+        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, 1, "", "", null);
     }
 
     static List<Long> terms(Queue<Envelope> received, NodeId from) {

@@ -34,7 +34,6 @@ import io.balsa.raft.Proposal;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster} and its {@code members}: shows and changes the membership. */
@@ -46,7 +45,7 @@ public final class MemberService implements Service {
 
     private final NodeGateway gateway;
     private final Responses responses;
-    private final Supplier<String> clusterId;
+    private final ClusterView cluster;
     private final MemberProbe memberProbe;
     private final ClusterAuthorizer authorizer;
     private final HealthProbe healthProbe;
@@ -61,7 +60,7 @@ public final class MemberService implements Service {
         this.authorizer = authorizer;
         this.gateway = gateway;
         this.responses = gateway.responses;
-        this.clusterId = cluster::id;
+        this.cluster = cluster;
         this.memberProbe = memberProbe;
     }
 
@@ -105,7 +104,8 @@ public final class MemberService implements Service {
         exchange.response().header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
         JsonBuffer json = exchange.response().json();
         json.beginObject();
-        json.field("clusterId", clusterId.get());
+        json.field("clusterId", cluster.id());
+        json.nullable("clusterUuid", cluster.uuid());
         responses.leaderFields(json, status);
         json.field("term", status.term());
         json.field("membershipRevision", membership.revision());

@@ -75,6 +75,8 @@ public final class ServerJson {
         json.field("setAsideBytes", sizes.quarantinedBytes());
         json.field("version", version);
         json.field("clusterId", cluster.id());
+        json.nullable("clusterUuid", cluster.uuid());
+        json.nullable("claimedBy", cluster.claimedBy().get());
         json.field("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1000);
         json.field("dataDirectoryId", local.directoryId());
         json.field("commandVersion", status.membership().commandVersion());

@@ -8,19 +8,18 @@ import io.balsa.http.JsonBuffer;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.node.NodeStatus;
-import java.util.function.Supplier;
 
 /** {@code /v1/status} and {@code /version}: this server's status and software version. */
 public final class StatusService implements Service {
     private final Responses responses;
     private final ServerJson serverJson;
-    private final Supplier<String> clusterId;
+    private final ClusterView cluster;
     private final String version;
 
     public StatusService(Responses responses, ServerJson serverJson, ClusterView cluster, String version) {
         this.responses = responses;
         this.serverJson = serverJson;
-        this.clusterId = cluster::id;
+        this.cluster = cluster;
         this.version = version;
     }
 
@@ -45,7 +44,8 @@ public final class StatusService implements Service {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("version", version);
-        json.field("clusterId", clusterId.get());
+        json.field("clusterId", cluster.id());
+        json.nullable("clusterUuid", cluster.uuid());
         json.field("java", Runtime.version().toString());
         json.endObject();
         exchange.response().send(200, json);

@@ -25,6 +25,7 @@ public final class Problems {
     public static final Code NOT_CAUGHT_UP = new Code(409, "not_caught_up", "The learner has not caught up");
     public static final Code TOO_MANY_MEMBERS =
             new Code(409, "too_many_members", "The cluster has reached its member limit");
+    static final Code WRONG_CLUSTER = new Code(421, "wrong_cluster", "The server is not in the expected cluster");
     public static final Code MEMBER_UNUSABLE = new Code(422, "member_unusable", "The server cannot be added");
 
     private static final Code UNAUTHENTICATED = new Code(401, "unauthenticated", "Authentication required");
@@ -212,6 +213,13 @@ public final class Problems {
     static Problem removed(NodeId by) {
         return retryable(
                 NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
+    }
+
+    static Problem claimed() {
+        return retryable(
+                NO_LEADER,
+                "this server has formed its own cluster, but another one lists it as a member; run balsa doctor",
+                null);
     }
 
     static Problem dataMissing() {

@@ -163,6 +163,9 @@ public final class Responses {
         if (reason == Refusal.NO_LEADER && cluster.node().status().data() == NodeStatus.Data.MISSING) {
             return Problems.dataMissing();
         }
+        if (reason == Refusal.NO_LEADER && cluster.claimedBy().get() != null) {
+            return Problems.claimed();
+        }
         NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;
         if (remover != null) {
             return remover.equals(cluster.node().status().id()) ? Problems.notAMember() : Problems.removed(remover);

@@ -85,12 +85,22 @@ public final class StatusCommand implements Callable<Integer> {
                     "SERVER", "ROLE", "TERM", "LEADER", "COMMITTED", "APPLIED", "REVISION", "VERSION", "URL", "HEALTH");
             rows.forEach(row -> table.row(cells(row)));
             table.print(out);
+            printClusters(out, rows);
             HealthOutput.print(out, health);
             warn(out, rows.stream().map(row -> row.server().url()).toList());
         }
         boolean hasLeader = survey.servers().stream().anyMatch(server -> server.isLeader() && !server.isStuck())
                 || health.stateOf(survey.cluster().text("leader")).isServing();
         return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
+    }
+
+    private static void printClusters(PrintWriter out, List<Row> rows) {
+        rows.stream()
+                .map(Row::status)
+                .filter(status -> status.has("clusterUuid"))
+                .map(status -> "cluster " + status.text("clusterId") + ", UUID " + status.text("clusterUuid"))
+                .distinct()
+                .forEach(line -> out.printf("%n%s%n", line));
     }
 
     /** Warns about servers that are reached over the network without TLS. */
@@ -140,6 +150,7 @@ public final class StatusCommand implements Callable<Integer> {
                 json.writeNumberField(name, status.number(name, 0));
             }
             json.writeStringField("version", status.text("version"));
+            json.writeStringField("clusterUuid", status.textOrNull("clusterUuid"));
         }
         if (!response.isOk()) {
             json.writeStringField("error", response.failure());

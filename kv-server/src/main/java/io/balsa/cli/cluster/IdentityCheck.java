@@ -2,6 +2,7 @@ package io.balsa.cli.cluster;
 
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.health.Finding;
+import io.balsa.health.HealthCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,6 +20,20 @@ final class IdentityCheck {
     private IdentityCheck() {}
 
     static List<Finding> conflicts(List<Server> responding) {
+        List<Finding> findings = new ArrayList<>(differences(responding));
+        if (!findings.isEmpty()) {
+            // Conflicts replace the servers' own findings, but this one explains them.
+            responding.stream()
+                    .map(server -> server.status().body())
+                    .filter(status -> status.has("claimedBy"))
+                    .map(status -> HealthCheck.claimed(
+                            status.text("id"), status.text("raftAddress"), status.text("claimedBy")))
+                    .forEach(findings::add);
+        }
+        return findings;
+    }
+
+    private static List<Finding> differences(List<Server> responding) {
         // A server that waits to be added belongs to no cluster yet.
         List<Server> formed = responding.stream()
                 .filter(server -> !server.cluster().isOk() || !server.members().isEmpty())
@@ -55,6 +70,7 @@ final class IdentityCheck {
     /**
      * Counts the distinct clusters by their members' data directory IDs, which are random, unlike the default cluster
      * ID. Two member lists of one cluster have a directory ID in common, even if one is a few changes behind.
+     * After more changes, they still share the UUID, which older releases do not report.
      */
     private static int countMemberships(List<Server> servers) {
         List<Set<String>> clusters = new ArrayList<>();
@@ -62,6 +78,9 @@ final class IdentityCheck {
             Set<String> merged = server.members().stream()
                     .map(member -> member.text("id") + "/" + member.text("dataDirectoryId"))
                     .collect(Collectors.toCollection(HashSet::new));
+            if (server.status().body().has("clusterUuid")) {
+                merged.add(server.status().body().text("clusterUuid"));
+            }
             List<Set<String>> overlapping = clusters.stream()
                     .filter(other -> !Collections.disjoint(other, merged))
                     .toList();

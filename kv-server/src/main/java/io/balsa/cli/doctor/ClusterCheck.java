@@ -39,6 +39,9 @@ final class ClusterCheck {
                     "cluster",
                     cluster.text("clusterId") + ", leader: "
                             + (cluster.has("leader") ? cluster.text("leader") : "none"));
+            if (cluster.has("clusterUuid")) {
+                diagnosis.fact("uuid", cluster.text("clusterUuid"));
+            }
         }
         if (!responding.isEmpty()) {
             diagnosis.fact("asked", responding.stream().map(Server::name).collect(Collectors.joining(", ")));

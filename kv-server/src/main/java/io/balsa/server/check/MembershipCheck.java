@@ -44,6 +44,13 @@ final class MembershipCheck {
             checkJoin();
         } else if (!otherPeers.isEmpty()) {
             checkPeers();
+        } else if (members.size() > 1) {
+            report.warning(
+                    "join-missing",
+                    "--join",
+                    "is not set, and --peers lists no other server, although the members are " + members
+                            + ". If it lost its data directory, " + self + " would form a second cluster",
+                    "Set --join, without --peers.");
         }
     }
 

@@ -41,6 +41,8 @@ public final class Peers implements SpaceStatus {
     private final Listeners listeners;
     private final Supplier<RaftThread> node;
     private final TcpTransport transport;
+    private final ClusterIdentity identity;
+    private final MemberClaim claim;
     private final RemovalDetector removal = new RemovalDetector();
     private final @Nullable ClusterBootstrap bootstrap;
 
@@ -66,6 +68,12 @@ public final class Peers implements SpaceStatus {
         this.directory = store.directory();
         this.listeners = listeners;
         this.node = node;
+        identity = new ClusterIdentity(directory, membership, node);
+        claim = new MemberClaim(
+                directory,
+                config.cluster().isImplicit(),
+                listeners.raftAddress().toString(),
+                System::nanoTime);
         transport =
                 new TcpTransport(vertx, transportConfig(), new TransportCallbacks(store.space(), requestHandler), tls);
         PeerNotesFile versions = new PeerNotesFile(directory.path().resolve("peer-versions"));
@@ -123,11 +131,16 @@ public final class Peers implements SpaceStatus {
                 directory.id(),
                 listeners.raftAddress().toString(),
                 config.cluster().peers().keySet(),
-                first -> {
-                    directory.storeInitialMembership(
-                            first); // Persist it before this server votes or acknowledges entries.
+                founders -> {
+                    Membership first = ClusterIdentity.withFoundersUuid(founders);
+                    // Persist it before this server votes or acknowledges entries.
+                    directory.storeInitialMembership(first, config.cluster().isImplicit());
                     LOG.info(
-                            "{} bootstrapped cluster {} with membership {}", config.id(), directory.clusterId(), first);
+                            "{} bootstrapped cluster {} with membership {}; its UUID is {}",
+                            config.id(),
+                            directory.clusterId(),
+                            first,
+                            first.clusterUuid());
                     node.get().initializeMembership(first);
                 });
     }
@@ -155,6 +168,22 @@ public final class Peers implements SpaceStatus {
         @Override
         public void onHandshake(PeerInfo peerInfo) {
             Peers.this.onHandshake(peerInfo);
+        }
+
+        @Override
+        public String clusterUuid() {
+            return identity.uuid();
+        }
+
+        @Override
+        public void adoptClusterUuid(String uuid) {
+            identity.adopt(uuid);
+        }
+
+        @Override
+        public @Nullable String checkCluster(PeerInfo peer, String peerUuid) {
+            claim.onHello(peer);
+            return identity.mismatch(peer, peerUuid, node.get().statusNow().membership());
         }
 
         @Override
@@ -201,6 +230,15 @@ public final class Peers implements SpaceStatus {
                     config.id(),
                     listeners.raftAddress());
         }
+    }
+
+    public ClusterIdentity identity() {
+        return identity;
+    }
+
+    /** Returns the server whose {@link MemberClaim} keeps this one from serving, or null. */
+    public @Nullable String claimedBy() {
+        return claim.claimant();
     }
 
     public TcpTransport transport() {

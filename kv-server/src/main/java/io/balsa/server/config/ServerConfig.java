@@ -85,8 +85,9 @@ public record ServerConfig(
      * @param id the name that all its servers share, so that two clusters never mix; null if it is not configured
      * @param join whether to wait until an existing cluster adds this server
      * @param peers the Raft addresses of all initial members, including this server
+     * @param isImplicit whether neither peers nor join is set, so that {@code peers} defaults to this server
      */
-    public record Cluster(@Nullable String id, boolean join, SortedMap<NodeId, HostAndPort> peers) {
+    public record Cluster(@Nullable String id, boolean join, SortedMap<NodeId, HostAndPort> peers, boolean isImplicit) {
         public Cluster {
             peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         }

@@ -333,6 +333,25 @@ public final class DataDirectory implements AutoCloseable {
         return identity.clusterId();
     }
 
+    /** Returns the stored copy of the cluster's UUID, or an empty string. It outlasts a quarantine. */
+    public String clusterUuid() {
+        return identity.cluster().uuid();
+    }
+
+    public synchronized void storeClusterUuid(String uuid) {
+        change(identity.withCluster(new Identity.Cluster(clusterId(), uuid, isImplicitCluster())));
+    }
+
+    /** Returns whether this server created its cluster only because it had neither peers nor join. */
+    public boolean isImplicitCluster() {
+        return identity.cluster().isImplicit();
+    }
+
+    /** Returns whether this server is the only member that its cluster has ever had. */
+    public boolean hasAlwaysBeenAlone() {
+        return identity.known().all().equals(List.of(node()));
+    }
+
     public NodeId node() {
         return identity.node();
     }
@@ -347,8 +366,10 @@ public final class DataDirectory implements AutoCloseable {
         return identity.members();
     }
 
-    public synchronized void storeInitialMembership(Membership first) {
-        change(identity.withInitialMembership(first));
+    /** Durably records the founders, their UUID and {@link #isImplicitCluster}. */
+    public synchronized void storeInitialMembership(Membership first, boolean isImplicit) {
+        change(identity.withInitialMembership(first)
+                .withCluster(new Identity.Cluster(clusterId(), first.clusterUuid(), isImplicit)));
     }
 
     /**
@@ -371,7 +392,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Stores the id of the cluster that this empty directory joins. */
     public synchronized void adopt(String clusterId) {
-        change(identity.withClusterId(clusterId));
+        change(identity.withCluster(new Identity.Cluster(clusterId, clusterUuid(), false)));
     }
 
     /** Returns whether the membership differs from the recorded one, so that {@link #recordVoters} would write it. */

@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param moving the name of the target subdirectory while a quarantine is in progress, otherwise null
  */
 record Identity(
-        String clusterId,
+        Cluster cluster,
         NodeId node,
         String directoryId,
         long leaseGrantMillis,
@@ -55,26 +56,45 @@ record Identity(
     private static final int FILE_BYTES_MAX = 64 << 10;
     private static final int ID_BYTES = 16;
 
+    /**
+     * The cluster that the directory belongs to. Older releases drop all but its ID when they rewrite the file.
+     *
+     * @param uuid empty until it is known
+     * @param isImplicit whether this server created the cluster only because it had neither peers nor join
+     */
+    record Cluster(String id, String uuid, boolean isImplicit) {}
+
+    String clusterId() {
+        return cluster.id();
+    }
+
     static Identity create(String clusterId, NodeId node) {
         byte[] random = new byte[ID_BYTES];
         new SecureRandom().nextBytes(random);
-        return new Identity(clusterId, node, HexFormat.of().formatHex(random), 0, null, KnownMembers.NONE, null, null);
+        return new Identity(
+                new Cluster(clusterId, "", false),
+                node,
+                HexFormat.of().formatHex(random),
+                0,
+                null,
+                KnownMembers.NONE,
+                null,
+                null);
     }
 
     Identity withInitialMembership(Membership first) {
-        return new Identity(
-                clusterId, node, directoryId, leaseGrantMillis, first, known.after(first), replaces, moving);
+        return new Identity(cluster, node, directoryId, leaseGrantMillis, first, known.after(first), replaces, moving);
     }
 
     Identity withLeaseGrant(long millis) {
         long longest = Math.max(leaseGrantMillis, millis);
-        return new Identity(clusterId, node, directoryId, longest, members, known, replaces, moving);
+        return new Identity(cluster, node, directoryId, longest, members, known, replaces, moving);
     }
 
     /** Returns this identity for a new cluster in which this server is the only member. */
     Identity forNewCluster(String newClusterId) {
         return new Identity(
-                newClusterId,
+                new Cluster(newClusterId, "", false),
                 node,
                 directoryId,
                 leaseGrantMillis,
@@ -84,13 +104,13 @@ record Identity(
                 null);
     }
 
-    Identity withClusterId(String adopted) {
-        return new Identity(adopted, node, directoryId, leaseGrantMillis, members, known, replaces, moving);
+    Identity withCluster(Cluster changed) {
+        return new Identity(changed, node, directoryId, leaseGrantMillis, members, known, replaces, moving);
     }
 
     Identity withKnownMembers(Membership newest) {
         return new Identity(
-                clusterId, node, directoryId, leaseGrantMillis, members, known.after(newest), replaces, moving);
+                cluster, node, directoryId, leaseGrantMillis, members, known.after(newest), replaces, moving);
     }
 
     /**
@@ -98,14 +118,14 @@ record Identity(
      * records the old directory ID and the quarantine's name.
      */
     Identity withQuarantineStarted(String quarantineName) {
-        String created = create(clusterId, node).directoryId;
-        return new Identity(clusterId, node, created, leaseGrantMillis, null, known, directoryId, quarantineName);
+        String created = create(clusterId(), node).directoryId;
+        return new Identity(cluster, node, created, leaseGrantMillis, null, known, directoryId, quarantineName);
     }
 
     /** Forgets the current members, because a directory that knows them must have a store. */
     Identity withQuarantineFinished() {
         KnownMembers none = new KnownMembers(List.of(), List.of(), known.former());
-        return new Identity(clusterId, node, directoryId, leaseGrantMillis, members, none, replaces, null);
+        return new Identity(cluster, node, directoryId, leaseGrantMillis, members, none, replaces, null);
     }
 
     private static String text(Membership members) {
@@ -156,9 +176,15 @@ record Identity(
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
             json.writeStartObject();
             json.writeNumberField("format", FORMAT);
-            json.writeStringField("cluster", clusterId);
+            json.writeStringField("cluster", clusterId());
             json.writeStringField("node", node.toString());
             json.writeStringField("directory", directoryId);
+            if (!cluster.uuid().isEmpty()) {
+                json.writeStringField("clusterUuid", cluster.uuid());
+            }
+            if (cluster.isImplicit()) {
+                json.writeBooleanField("implicit", true);
+            }
             if (leaseGrantMillis > 0) {
                 json.writeNumberField("pledgeMillis", leaseGrantMillis);
             }
@@ -215,7 +241,7 @@ record Identity(
             }
             Membership first = members == null ? null : members(cluster, members);
             return new Identity(
-                    cluster,
+                    new Cluster(cluster, uuid(fields.get("clusterUuid")), "true".equals(fields.get("implicit"))),
                     NodeId.parse(node),
                     directory,
                     leaseGrantMillis,
@@ -226,6 +252,10 @@ record Identity(
         } catch (IllegalArgumentException wrong) {
             throw unreadable(file, "missing or invalid fields in " + fields, wrong);
         }
+    }
+
+    private static String uuid(@Nullable String text) {
+        return text == null ? "" : UUID.fromString(text).toString();
     }
 
     private static KnownMembers known(Map<String, String> fields, @Nullable Membership first) {

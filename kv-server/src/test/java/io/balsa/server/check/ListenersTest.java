@@ -36,7 +36,7 @@ final class ListenersTest {
         peers.put(SELF, HostAndPort.parseAuthority(raftAddress, -1));
         ServerConfig config = new ServerConfig(
                 SELF,
-                new ServerConfig.Cluster("test", false, peers),
+                new ServerConfig.Cluster("test", false, peers, false),
                 new ServerConfig.Addresses(
                         HostAndPort.parseAuthority(http, -1),
                         httpUrl,

@@ -70,7 +70,7 @@ final class DataDirectoryTest {
         String id;
         try (DataDirectory opened = DataDirectory.open(parent, "kon-tiki", N1)) {
             assertThat(opened.initialMembership()).isNull();
-            opened.storeInitialMembership(first);
+            opened.storeInitialMembership(first, false);
             assertThat(opened.initialMembership()).isEqualTo(first);
             id = opened.id();
         }

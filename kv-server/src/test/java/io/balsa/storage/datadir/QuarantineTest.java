@@ -36,7 +36,7 @@ final class QuarantineTest {
     /** Of so many voters; returns the id. */
     private String write(int voters) {
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
-            directory.storeInitialMembership(membership(voters));
+            directory.storeInitialMembership(membership(voters), false);
             write(directory);
             return directory.id();
         }
@@ -156,7 +156,7 @@ final class QuarantineTest {
     void storeIsNotQuarantinedIfItMayBeTheOnlyCopyOfTheData() {
         for (int voters : new int[] {1, 2}) {
             try (DataDirectory directory = DataDirectory.open(parent.resolve("voters" + voters), "kon-tiki", N1)) {
-                directory.storeInitialMembership(membership(voters));
+                directory.storeInitialMembership(membership(voters), false);
                 String id = directory.id();
                 write(directory);
                 assertThatThrownBy(() -> directory.quarantine("damage", NOW))

@@ -53,6 +53,7 @@ final class StateLayoutTest {
         assertThatThrownBy(() -> tables.readApplied(own))
                 .isNotInstanceOf(CorruptStoreException.class)
                 .hasMessageStartingWith("data.mdb was written in format 1, but this build supports format 4")
-                .hasMessageEndingWith("start with an empty data directory and --join to resync from the other servers.");
+                .hasMessageEndingWith(
+                        "start with an empty data directory and --join to resync from the other servers.");
     }
 }

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ final class RollingUpgrade implements AutoCloseable {
     private final Build current;
     private final Map<Build, Map<String, ServerProcess>> servers;
     private final Map<String, ServerProcess> running = new TreeMap<>();
+    private final Set<String> clusterUuids = new TreeSet<>();
 
     RollingUpgrade(Build released, Build current, Path work) throws IOException {
         this.work = work;
@@ -116,6 +119,10 @@ final class RollingUpgrade implements AutoCloseable {
                 violations.addAll(writeAndReplay(history));
             }
             load.stop();
+            Build.await("the cluster has a UUID", () -> {
+                noteClusterUuids();
+                return !clusterUuids.isEmpty();
+            });
             if (held != null) {
                 held.release();
                 System.out.println("a lease and a lock were held throughout, and the lock then passed to its waiter");
@@ -129,6 +136,9 @@ final class RollingUpgrade implements AutoCloseable {
                 }
             }
             violations.addAll(load.violations());
+            if (clusterUuids.size() != 1) {
+                violations.add("the cluster must have one UUID, but had " + clusterUuids);
+            }
             System.out.println(load.acknowledged() + " writes were acknowledged");
         }
         violations.addAll(Releases.hasVersion7(released.name()) ? checkDowngrade() : checkDowngradeIsRejected(history));
@@ -208,9 +218,17 @@ final class RollingUpgrade implements AutoCloseable {
         long acknowledged = load.acknowledged();
         Build.await("writes resume", () -> load.acknowledged() > acknowledged);
         long gap = load.takeGapMillis();
+        noteClusterUuids();
         System.out.println(id + (wasLeader ? ", the leader," : "") + " exited with " + exit + " and is " + build.name()
                 + " now" + (isWiped ? ", resynced from entry " + firstIndex(after) : "") + "; no write for " + gap
                 + " ms at most");
+    }
+
+    private void noteClusterUuids() {
+        running.values().stream()
+                .map(server -> String.valueOf(http.status(server.http()).get("clusterUuid")))
+                .filter(uuid -> !uuid.equals("null"))
+                .forEach(clusterUuids::add);
     }
 
     private static long membershipRevision(ServerProcess server) throws IOException, InterruptedException {
