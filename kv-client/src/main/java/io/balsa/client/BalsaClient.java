@@ -1498,7 +1498,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public long backup(OutputStream out) throws IOException, InterruptedException {
         Operation<?> operation = Operation.read("backup", RequestTarget.path("/v1/snapshot"), reply -> "");
-        Calls.Call<?> call = new Calls.Call<>(operation, calls.options(), List.of());
+        Calls.Call<?> call = new Calls.Call<>(operation, calls.options());
         return calls.download(call, Objects.requireNonNull(out, "out is null"));
     }
 

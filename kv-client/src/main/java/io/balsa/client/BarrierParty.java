@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One party at a {@link Barrier}, for the lifetime of one lease. Each party writes its own key. A party that sees the
@@ -32,9 +33,9 @@ final class BarrierParty {
     private final Key open;
     /**
      * The lease created for the key {@link #open}. It is set only while the outcome of the transaction that writes this
-     * key is unknown, and is 0 otherwise.
+     * key is unknown, and is null otherwise.
      */
-    private long openingLease;
+    private @Nullable RenewingLease openingLease;
 
     BarrierParty(Calls calls, Waiter waiter, String prefix, Participants parties) {
         this.calls = calls;
@@ -53,7 +54,7 @@ final class BarrierParty {
             return true;
         }
         parties.checkCount(parties.list(waiter));
-        try (Lease lease = waiter.lease(TTL)) {
+        try (RenewingLease lease = waiter.lease(TTL)) {
             try {
                 return joinAndWait(lease) || withdraw(lease, waiter::call);
             } catch (BalsaException failure) {
@@ -107,10 +108,11 @@ final class BarrierParty {
         present.forEach(party -> all.add(Txn.present(party.key())));
         RenewingLease lease = waiter.lease(OPEN_TTL);
         lease.stopRenewing();
-        openingLease = lease.id();
-        Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), openingLease));
-        boolean opened = waiter.call(TxnCalls.commit(txn, calls.options())).succeeded();
-        openingLease = 0;
+        openingLease = lease;
+        Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), lease.id()));
+        boolean opened = waiter.call(TxnCalls.commit(txn, calls.options()).onlyIn(lease.grantor()))
+                .succeeded();
+        openingLease = null;
         if (!opened) {
             lease.close(); // Another party has opened the barrier or withdrawn.
         }
@@ -118,17 +120,17 @@ final class BarrierParty {
     }
 
     /** Revokes this party's lease, and returns whether the barrier has opened in the meantime. */
-    private boolean withdraw(Lease lease, Requests requests) {
+    private boolean withdraw(RenewingLease lease, Requests requests) {
         try {
-            requests.call(LeaseCalls.revoke(lease.id(), calls.options()));
+            requests.call(LeaseCalls.revoke(lease.id(), calls.options()).onlyIn(lease.grantor()));
         } catch (BalsaException failure) {
-            if (!failure.code().equals("lease_not_found")) {
+            if (!failure.code().equals("lease_not_found") && !lease.grantor().isReplaced()) {
                 throw failure;
             }
         }
-        if (openingLease != 0) {
-            calls.leases().releases().releaseIfUnused(openingLease, OPEN_TTL);
-            openingLease = 0;
+        if (openingLease != null) {
+            calls.leases().releases().releaseIfUnused(openingLease.id(), openingLease.grantor(), OPEN_TTL);
+            openingLease = null;
         }
         return isOpen(requests);
     }
@@ -136,7 +138,7 @@ final class BarrierParty {
     /**
      * Like {@code withdraw}, but with a short timeout. Works even if the thread is interrupted or the client closes.
      */
-    private boolean withdrawAfter(BalsaException failure, Lease lease) {
+    private boolean withdrawAfter(BalsaException failure, RenewingLease lease) {
         boolean timedOut = failure.code().equals("barrier_closed");
         TimeLimit limit = new TimeLimit(
                 timedOut

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads are served from local memory. The cache always shows a consistent state of the store: it never exposes part
  * of a transaction and never returns to an older state. It can lag behind the servers. Use {@link #await} to wait for a
  * specific write, and {@link #staleFor} to detect an outage.
+ *
+ * <p>If the cluster is replaced, as by a restore, the cache is reloaded, and its revision may decrease. Until then it keeps
+ * the old entries, and its revision is -1.
  */
 public final class CachedPrefix implements AutoCloseable {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -96,11 +99,21 @@ public final class CachedPrefix implements AutoCloseable {
      * Applies watch events to the cache. A new listing becomes visible only when it is complete. The fields are
      * accessed only from listener calls.
      */
-    private final class Updater implements WatchSession.TlsListener {
+    private final class Updater implements WatchSession.TlsListener, WatchSession.ClusterListener {
         /** The listing that is being loaded, or null while changes are applied directly to {@link #entries}. */
         private @Nullable NavigableMap<Key, KeyValue> next = new TreeMap<>();
 
         private boolean isListingComplete;
+
+        @Override
+        public void clusterReplaced() {
+            lock.writeLock().lock();
+            try {
+                revision = -1;
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }
 
         @Override
         public void reset(long last) {

@@ -12,6 +12,8 @@ import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TokenTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
@@ -34,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,14 +84,34 @@ final class Calls implements AutoCloseable {
      * An operation with its options.
      *
      * @param leases the leases that must be alive for the call to start
+     * @param grantor the cluster that granted the lease to which the call refers, or null if any cluster may serve it
+     * @param onServed receives the cluster that has served the call, before the result is delivered
      */
-    record Call<T>(Operation<T> operation, CallOptions options, List<Lease> leases) {
+    record Call<T>(
+            Operation<T> operation,
+            CallOptions options,
+            List<Lease> leases,
+            @Nullable Cluster grantor,
+            Consumer<Cluster> onServed) {
         Call(Operation<T> operation, CallOptions options) {
-            this(operation, options, List.of());
+            this(operation, options, List.of(), null, cluster -> {});
         }
 
         Call<T> requiring(List<Lease> needed) {
-            return new Call<>(operation, options, needed);
+            return new Call<>(operation, options, needed, grantor, onServed);
+        }
+
+        /** Returns a copy that fails with {@code lease_not_found} once {@code cluster} is replaced. */
+        Call<T> onlyIn(Cluster cluster) {
+            return new Call<>(operation, options, leases, cluster, onServed);
+        }
+
+        Call<T> reportingCluster(Consumer<Cluster> listener) {
+            return new Call<>(operation, options, leases, grantor, listener);
+        }
+
+        Call<T> with(Operation<T> changed) {
+            return new Call<>(changed, options, leases, grantor, onServed);
         }
     }
 
@@ -131,6 +154,7 @@ final class Calls implements AutoCloseable {
         this.supervisor = new Supervisor(SuspendAwareClock.SYSTEM, threads);
         this.watches = new Watches(endpoints, transport, credentials, timer, threads, supervisor, watchIdleTimeout);
         this.leases = new Leases(this, timer, threads, observers, supervisor);
+        endpoints.onOtherCluster(new ClusterSurvey(endpoints, rawTransport, timer, this::clusterReplaced)::startIfDue);
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {
             @Override
@@ -142,11 +166,16 @@ final class Calls implements AutoCloseable {
         });
     }
 
+    private void clusterReplaced() {
+        leases.clusterReplaced();
+        watches.clusterReplaced();
+    }
+
     private Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler schedule) {
         return batching
                 ? new BatchingSender(opener, schedule, callbacks::inOneTask)
-                : (endpoint, operation) ->
-                        opener.open(endpoint, operation.request().get());
+                : (endpoint, operation, cluster) ->
+                        opener.open(endpoint, operation.request().get().expecting(cluster));
     }
 
     CallOptions options(CallOption... options) {
@@ -176,16 +205,17 @@ final class Calls implements AutoCloseable {
         }
         return startInternal(
                 call,
-                (endpoint, operation) ->
-                        transport.open(endpoint, operation.request().get()));
+                (endpoint, operation, cluster) ->
+                        transport.open(endpoint, operation.request().get().expecting(cluster)));
     }
 
     /** Starts a background long-polling call on a dedicated connection. */
     <T> CompletableFuture<T> startLongPoll(Call<T> call) {
         return startInternal(
                 call,
-                (endpoint, operation) -> new LongPoll(
-                        () -> transport.stream(endpoint, operation.request().get()),
+                (endpoint, operation, cluster) -> new LongPoll(
+                        () -> transport.stream(
+                                endpoint, operation.request().get().expecting(cluster)),
                         call.options().deadline()));
     }
 
@@ -233,9 +263,9 @@ final class Calls implements AutoCloseable {
     }
 
     private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, Sender by, @Nullable ObservedCall observed) {
-        Operation<T> operation = observed == null ? call.operation() : observed.withObserverHeaders(call.operation());
+        Call<T> sent = observed == null ? call : call.with(observed.withObserverHeaders(call.operation()));
         Sender reporting = observed == null ? by : observed.reporting(by);
-        return new Invocation<>(operation, call.options(), targets, leaderSearch, reporting, credentials, clock);
+        return new Invocation<>(sent, targets, leaderSearch, reporting, credentials, clock);
     }
 
     private static <T> CompletableFuture<T> reported(@Nullable ObservedCall observed, CompletableFuture<T> result) {
@@ -260,7 +290,12 @@ final class Calls implements AutoCloseable {
         return begin(invocation, observed, receiver);
     }
 
-    private static void checkLeases(Call<?> call) {
+    /** Throws if a lease that the call needs is lost. */
+    static void checkLeases(Call<?> call) {
+        if (call.grantor() != null && call.grantor().isReplaced()) {
+            throw new NotAppliedException(
+                    "lease_not_found", call.operation().name() + ": not applied: " + RenewingLease.CLUSTER_REPLACED);
+        }
         for (Lease lease : call.leases()) {
             // A resigning leader may still write, because its lease holds the lock until its task has ended.
             Lease backing = lease instanceof HeldLock held ? held.lease() : lease;

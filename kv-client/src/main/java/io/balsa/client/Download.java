@@ -67,7 +67,7 @@ final class Download {
         for (Endpoint next = choose(deadline); next != null; next = choose(deadline)) {
             tried.add(next);
             HttpTransport.Stream stream =
-                    transport.stream(next, operation.request().get());
+                    transport.stream(next, operation.request().get().expecting(endpoints.cluster()));
             long written = 0;
             try {
                 ByteArrayOutputStream refusal = new ByteArrayOutputStream();

@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the holder of a lock whenever a watch reports a possible change. Listener calls never overlap. */
-final class HolderWatch implements WatchListener {
+final class HolderWatch implements WatchSession.ClusterListener {
     /** Used to read the holder, because a stale read could return the previous one. */
     private static final CallOption LINEARIZABLE = CallOption.consistency(Consistency.LINEARIZABLE);
 
     private final DistributedLock lock;
     private final Consumer<Optional<Holder>> listener;
     /** The fencing token that was last reported (0 for a free lock), or null before the first report. */
-    private @Nullable Long reportedFence;
+    private volatile @Nullable Long reportedFence;
     /** Completes with the watch that calls this listener, so that the listener can close it. */
     private final CompletableFuture<Watch> ownWatch = new CompletableFuture<>();
 
@@ -40,10 +40,15 @@ final class HolderWatch implements WatchListener {
             return;
         }
         long fence = holder.map(Holder::fence).orElse(0L);
-        if (reportedFence == null || reportedFence != fence) {
+        if (!Objects.equals(reportedFence, fence)) {
             listener.accept(holder);
             reportedFence = fence;
         }
+    }
+
+    @Override
+    public void clusterReplaced() {
+        reportedFence = null;
     }
 
     @Override

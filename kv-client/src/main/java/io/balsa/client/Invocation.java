@@ -12,6 +12,7 @@ import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.routing.Attempts;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.support.Backoff;
@@ -58,6 +59,7 @@ final class Invocation<T> {
         ENDED
     }
 
+    private final Calls.Call<T> call;
     private final Operation<T> operation;
     private final boolean retryable;
     private final @Nullable IdempotencyKey idempotencyKey;
@@ -86,6 +88,9 @@ final class Invocation<T> {
     /** Endpoints that this call no longer tries, because they are not Balsa servers or TLS failed. */
     private Set<Endpoint> wrongServers = Set.of();
 
+    /** The cluster that the attempts expect. Also read without the lock. */
+    private volatile Cluster cluster;
+
     private Phase phase = Phase.DECIDING;
     /** Cancels the timer of the current phase: the attempt's timeout, or the backoff. */
     private @Nullable Runnable cancelPhaseTimer;
@@ -111,14 +116,16 @@ final class Invocation<T> {
     private HttpTransport.@Nullable Exchange overdue;
 
     Invocation(
-            Operation<T> operation,
-            CallOptions options,
+            Calls.Call<T> call,
             Endpoints endpoints,
             LeaderSearch leaderSearch,
             Sender sender,
             TokenSource credentials,
             Scheduler timer) {
-        this.operation = operation;
+        CallOptions options = call.options();
+        this.call = call;
+        this.operation = call.operation();
+        this.cluster = call.grantor() == null ? endpoints.cluster() : call.grantor();
         this.idempotencyKey = options.idempotencyKey();
         this.retryable = operation.reads() || idempotencyKey != null;
         this.wantsLeader = !operation.reads() || options.consistency() == Consistency.LEASE;
@@ -330,7 +337,29 @@ final class Invocation<T> {
         }
     }
 
+    /** Moves the call to the cluster that has replaced its own. If that is unsafe, fails the call and returns false. */
+    private boolean followReplacement() {
+        if (maybeApplied()) {
+            end("cluster_replaced", "the cluster was replaced, and the write is not retried in the new one");
+            return false;
+        }
+        try {
+            Calls.checkLeases(call);
+        } catch (BalsaException lost) {
+            result.completeExceptionally(lost);
+            return false;
+        }
+        cluster = endpoints.cluster();
+        if (idempotencyKey != null) {
+            idempotencyKey.resetSince();
+        }
+        return true;
+    }
+
     private void attempt(Endpoint endpoint) {
+        if (cluster.isReplaced() && !followReplacement()) {
+            return;
+        }
         HttpTransport.Exchange started;
         synchronized (this) {
             if (!enter(Phase.AWAITING_RESPONSE)) {
@@ -340,7 +369,7 @@ final class Invocation<T> {
             // attempt.
             tokenReadAtNanos = System.nanoTime();
             sentAtNanos = timer.nanoTime();
-            started = sender.open(endpoint, operation);
+            started = sender.open(endpoint, operation, cluster);
             currentEndpoint = endpoint;
             exchange = started;
             possiblyApplied++;
@@ -450,6 +479,7 @@ final class Invocation<T> {
             try {
                 T value = operation.decoder().decode(reply);
                 endpoints.responded(endpoint, reply, wantsLeader);
+                call.onServed().accept(cluster);
                 result.complete(value);
             } catch (IOException | RuntimeException malformed) {
                 // Ignore a malformed late response: the current attempt determines the result.
@@ -635,6 +665,7 @@ final class Invocation<T> {
             unreadable(endpoint, reply, malformed);
             return;
         }
+        call.onServed().accept(cluster);
         result.complete(value);
     }
 

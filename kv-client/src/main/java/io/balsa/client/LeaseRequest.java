@@ -1,7 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.StepChain;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,6 +24,7 @@ final class LeaseRequest<R, T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
     private volatile @Nullable RenewingLease lease;
+    private volatile @Nullable Cluster grantor;
 
     /**
      * Creates a request that has not started.
@@ -50,7 +53,7 @@ final class LeaseRequest<R, T> {
         }
         leases.lifecycle().track(settled, () -> leases.runCallback(() -> result.completeExceptionally(closed())));
         steps.start(() -> {
-            CompletableFuture<R> response = sender.apply(call);
+            CompletableFuture<R> response = sender.apply(call.reportingCluster(cluster -> grantor = cluster));
             var unused =
                     response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
         });
@@ -66,7 +69,8 @@ final class LeaseRequest<R, T> {
             settled.complete(true);
             result.completeExceptionally(failure);
         } else {
-            RenewingLease kept = leases.startRenewing(granted.apply(response), requestedAtNanos);
+            RenewingLease kept =
+                    leases.startRenewing(granted.apply(response), Objects.requireNonNull(grantor), requestedAtNanos);
             lease = kept;
             T wrapped = wrap.apply(kept);
             if (leases.lifecycle().isClosed() || !result.complete(wrapped)) {

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimeLimit;
@@ -28,8 +29,8 @@ final class LeaseRevoker {
      *
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
      */
-    void release(long lease, Duration ttl, @Nullable String lock) {
-        CompletableFuture<?> first = send(lease, new TimeLimit(ttl), RecipeFailures.backoff());
+    void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock) {
+        CompletableFuture<?> first = send(lease, grantor, new TimeLimit(ttl), RecipeFailures.backoff());
         if (lock != null) {
             CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
             var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
@@ -37,21 +38,23 @@ final class LeaseRevoker {
     }
 
     /** Revokes a lease unless it has keys. */
-    void releaseIfUnused(long lease, Duration ttl) {
+    void releaseIfUnused(long lease, Cluster grantor, Duration ttl) {
         CallOptions options = calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
-        lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options)).thenAccept(info -> {
-            if (info.keys() == 0) {
-                release(lease, ttl, null);
-            }
-        }));
+        lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options).onlyIn(grantor))
+                .thenAccept(info -> {
+                    if (info.keys() == 0) {
+                        release(lease, grantor, ttl, null);
+                    }
+                }));
     }
 
-    private CompletableFuture<?> send(long lease, TimeLimit limit, Backoff backoff) {
-        CompletableFuture<?> call = calls.startInternal(LeaseCalls.revoke(lease, calls.options()))
+    private CompletableFuture<?> send(long lease, Cluster grantor, TimeLimit limit, Backoff backoff) {
+        CompletableFuture<?> call = calls.startInternal(
+                        LeaseCalls.revoke(lease, calls.options()).onlyIn(grantor))
                 .whenComplete((keys, failure) -> {
                     if (failure != null && RecipeFailures.isTransient(failure) && !limit.isExpired()) {
                         timer.arm(Duration.ofNanos(backoff.nextNanos(Duration.ZERO)), () -> {
-                            var unused = send(lease, limit, backoff);
+                            var unused = send(lease, grantor, limit, backoff);
                         });
                     }
                 });

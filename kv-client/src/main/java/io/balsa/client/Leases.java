@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
@@ -138,8 +139,8 @@ final class Leases implements AutoCloseable {
      *
      * @param requestedAtNanos when the first request for the lease was sent
      */
-    RenewingLease startRenewing(LeaseCalls.Granted granted, long requestedAtNanos) {
-        RenewingLease lease = new RenewingLease(granted, requestedAtNanos, this);
+    RenewingLease startRenewing(LeaseCalls.Granted granted, Cluster grantor, long requestedAtNanos) {
+        RenewingLease lease = new RenewingLease(granted, grantor, requestedAtNanos, this);
         try {
             supervisor.add(lease);
             renewing.add(lease);
@@ -151,6 +152,7 @@ final class Leases implements AutoCloseable {
         if (lifecycle.isClosed()) {
             lose(lease);
         }
+        lease.loseIfClusterReplaced();
         return lease;
     }
 
@@ -182,6 +184,10 @@ final class Leases implements AutoCloseable {
         renewing.stream().filter(lease -> lease.id() == id).forEach(RenewingLease::markGone);
     }
 
+    void clusterReplaced() {
+        renewing.forEach(RenewingLease::loseIfClusterReplaced);
+    }
+
     void ended(RenewingLease lease) {
         renewing.remove(lease);
     }
@@ -198,8 +204,9 @@ final class Leases implements AutoCloseable {
         }
     }
 
-    CompletableFuture<LeaseCalls.Granted> renew(long lease, Duration deadline) {
-        return calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline))));
+    CompletableFuture<LeaseCalls.Granted> renew(long lease, Cluster grantor, Duration deadline) {
+        return calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline)))
+                .onlyIn(grantor));
     }
 
     void releaseLocksOnClose(boolean enabled) {

@@ -1,10 +1,12 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +55,9 @@ final class LockAcquisition {
     private CallOptions options;
 
     private long requestedAtNanos;
+    /** The cluster that responded to the last request for a queue entry. */
+    private volatile @Nullable Cluster grantor;
+
     private volatile @Nullable RenewingLease queueEntry;
     private volatile @Nullable CompletableFuture<Holder> poll;
     private String lastError = "";
@@ -151,7 +156,8 @@ final class LockAcquisition {
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
         CompletableFuture<LockCalls.LockResponse> response = leases.start(LockCalls.acquire(
-                lock.name(), lock.ttl(), lock.value(), true, options.with(CallOption.deadline(deadline))));
+                        lock.name(), lock.ttl(), lock.value(), true, options.with(CallOption.deadline(deadline)))
+                .reportingCluster(cluster -> grantor = cluster));
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure == null) {
                 onEntryCreated(lockResponse);
@@ -166,8 +172,9 @@ final class LockAcquisition {
     }
 
     private void onEntryCreated(LockCalls.LockResponse lockResponse) {
-        RenewingLease entry =
-                leases.startRenewing(lockResponse.lease(), requestedAtNanos).forLock(lock.name());
+        RenewingLease entry = leases.startRenewing(
+                        lockResponse.lease(), Objects.requireNonNull(grantor), requestedAtNanos)
+                .forLock(lock.name());
         queueEntry = entry;
         progress.queued();
         if (isFinished()) {
@@ -203,7 +210,8 @@ final class LockAcquisition {
             failWithTimeout("lock_held", lastError);
             return;
         }
-        Calls.Call<Holder> call = LockCalls.await(lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), options);
+        Calls.Call<Holder> call = LockCalls.await(lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), options)
+                .onlyIn(entry.grantor());
         CompletableFuture<Holder> next = leases.startLongPoll(call);
         poll = next;
         // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll

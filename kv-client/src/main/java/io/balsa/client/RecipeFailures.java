@@ -9,7 +9,7 @@ final class RecipeFailures {
     private static final Set<String> TRANSIENT =
             Set.of("deadline", "no_answer", "unreachable", "leader_changed", "tls_failed", "client_busy");
     private static final Set<String> ENTRY_LOST =
-            Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten");
+            Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten", "cluster_replaced");
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private RecipeFailures() {}

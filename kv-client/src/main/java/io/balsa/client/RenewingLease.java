@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Supervisor;
@@ -38,6 +39,8 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private static final String CLOSED = "it was closed";
 
+    static final String CLUSTER_REPLACED = "the cluster that granted the lease was replaced";
+
     /**
      * The client's supervisor thread restarts a renewal or a lease-loss notification that is overdue. This is the
      * longest that it waits before trying again.
@@ -45,6 +48,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private static final long RETRY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final long id;
+    private final Cluster grantor;
     private final long quarterNanos;
     /** How long the client trusts the lease after a renewal: two thirds of the TTL. */
     private final long aliveNanos;
@@ -83,7 +87,8 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private boolean isGone;
 
     /** Creates a lease whose TTL counts from {@code grantedAtNanos}, the time at which it was requested. */
-    RenewingLease(LeaseCalls.Granted granted, long grantedAtNanos, Leases leases) {
+    RenewingLease(LeaseCalls.Granted granted, Cluster grantor, long grantedAtNanos, Leases leases) {
+        this.grantor = grantor;
         this.id = granted.id();
         this.quarterNanos = granted.ttl().toNanos() / 4;
         this.aliveNanos = granted.ttl().toNanos() / 3 * 2;
@@ -209,7 +214,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             long sentAtNanos = leases.nowNanos();
             long deadlineNanos = Math.min(left, CALL_NANOS_MAX);
             if (left > 0 && beginRenewal(sentAtNanos, deadlineNanos)) {
-                var unused = leases.renew(id, Duration.ofNanos(deadlineNanos))
+                var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos))
                         .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, failure));
             }
         } catch (Throwable internal) {
@@ -353,7 +358,18 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         return Duration.ofNanos(remainingNanos());
     }
 
+    Cluster grantor() {
+        return grantor;
+    }
+
+    void loseIfClusterReplaced() {
+        if (grantor.isReplaced()) {
+            lose(CLUSTER_REPLACED);
+        }
+    }
+
     private synchronized long remainingNanos() {
+        loseIfClusterReplaced();
         long left = leftNanos();
         if (left <= 0) {
             lose(NOT_RENEWED);
@@ -381,7 +397,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             }
         }
         if (!isGone()) {
-            leases.releases().release(id, Duration.ofNanos(4 * quarterNanos), lock);
+            leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock);
         }
     }
 

@@ -58,7 +58,7 @@ final class Waiter implements AutoCloseable {
 
     /** Grants a lease, which the caller must close. */
     RenewingLease lease(Duration ttl) {
-        RenewingLease lease = retry(() -> calls.leases().grantRenewing(ttl, calls.options()));
+        RenewingLease lease = grant(ttl);
         try {
             wakeOn(lease.lost());
         } catch (RuntimeException | Error failure) {
@@ -66,6 +66,20 @@ final class Waiter implements AutoCloseable {
             throw failure;
         }
         return lease;
+    }
+
+    private RenewingLease grant(Duration ttl) {
+        while (true) {
+            try {
+                return retry(() -> calls.leases().grantRenewing(ttl, calls.options()));
+            } catch (UnknownOutcomeException unknown) {
+                // Whether or not the old cluster granted a lease, the new one has none.
+                if (!unknown.code().equals("cluster_replaced")) {
+                    throw unknown;
+                }
+                checkMayRejoin();
+            }
+        }
     }
 
     <T> T retry(Supplier<CompletableFuture<T>> request) {

@@ -18,6 +18,9 @@ final class WatchCursor {
     /** The first revision not yet delivered, or -1 if there is none yet to resume from. */
     private long next;
 
+    /** The last revision from a replaced cluster, until the reset has reported it; otherwise 0. */
+    private long deliveredBeforeRestart;
+
     // State of the current connection.
     /** The oldest revision to accept. Older events are duplicates. */
     private long oldest;
@@ -63,6 +66,13 @@ final class WatchCursor {
     void startedLate() {
         isResetPending = true;
         isPartial = true;
+    }
+
+    /** Forgets the position, which means nothing in another cluster, and schedules a reset. */
+    void restart() {
+        deliveredBeforeRestart = Math.max(deliveredBeforeRestart, next - 1);
+        next = -1;
+        startedLate();
     }
 
     /** Processes one event. Throws {@link IOException} if the watch must reconnect. */
@@ -141,7 +151,8 @@ final class WatchCursor {
     private void deliverReset() {
         if (isResetPending) {
             isResetPending = false;
-            listener.reset(Math.max(0, next - 1));
+            listener.reset(deliveredBeforeRestart > 0 ? deliveredBeforeRestart : Math.max(0, next - 1));
+            deliveredBeforeRestart = 0;
         }
     }
 }

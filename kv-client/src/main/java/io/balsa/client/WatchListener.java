@@ -20,7 +20,7 @@ public interface WatchListener {
     void changed(Changes changes);
 
     /**
-     * Called when changes may have been missed, because the history was compacted or the store was restored. Discard
+     * Called when changes may have been missed, because the history was compacted or the cluster was replaced. Discard
      * any cached state. With {@link Watched#initial}, all existing keys are delivered next. Otherwise only new changes
      * follow, so read the keys again in this method. The default implementation logs a warning.
      *

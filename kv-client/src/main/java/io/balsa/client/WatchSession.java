@@ -10,6 +10,7 @@ import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.WatchEvent;
 import io.balsa.client.internal.routing.Attempts;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one watch, and reconnects it to another server after a failure. One step, which connects or processes a read,
- * runs at a time and starts the next. Only {@link #close} is called concurrently. After an internal error,
- * {@link #recover} reconnects.
+ * runs at a time and starts the next. Only {@link #close} and {@link #leaveReplacedCluster} are called concurrently.
+ * After an internal error, {@link #recover} reconnects.
  */
 final class WatchSession implements Watch {
     /** The timeout for the first event, which should take no longer than a linearizable read. */
@@ -50,7 +51,14 @@ final class WatchSession implements Watch {
         boolean tlsFailed(String reason);
     }
 
+    /** A listener that remembers revisions or fencing tokens, which may repeat in another cluster. */
+    interface ClusterListener extends WatchListener {
+        /** Called at least once before the first event from another cluster, on any thread. Must not block. */
+        void clusterReplaced();
+    }
+
     private final Watched what;
+    private final @Nullable ClusterListener clusterListener;
     private final @Nullable TlsListener tlsListener;
     private final RetryingListener listener;
     private final WatchCursor cursor;
@@ -62,6 +70,9 @@ final class WatchSession implements Watch {
      * waiting first. It completes before any listener call, because the listener may wait for that caller.
      */
     private final CompletableFuture<Boolean> started;
+
+    /** The cluster to which the cursor's revisions refer. */
+    private volatile Cluster cluster;
 
     private boolean hasStartingPoint;
 
@@ -90,6 +101,8 @@ final class WatchSession implements Watch {
     WatchSession(
             Watched what, WatchListener listener, Watches watches, Runnable ended, CompletableFuture<Boolean> started) {
         this.what = what;
+        this.clusterListener = listener instanceof ClusterListener remembering ? remembering : null;
+        this.cluster = watches.endpoints.cluster();
         this.tlsListener = listener instanceof TlsListener reporting ? reporting : null;
         this.listener = new RetryingListener(what, listener);
         this.cursor = new WatchCursor(what, this.listener);
@@ -115,10 +128,33 @@ final class WatchSession implements Watch {
         reconnect("the client failed internally");
     }
 
+    /** Disconnects from a replaced cluster, whose server may never close the connection. Thread-safe. */
+    synchronized void leaveReplacedCluster() {
+        if (cluster.isReplaced()) {
+            HttpTransport.Stream open = stream;
+            if (open != null) {
+                open.close();
+            }
+            if (clusterListener != null) {
+                clusterListener.clusterReplaced();
+            }
+        }
+    }
+
+    private synchronized void followReplacement() {
+        leaveReplacedCluster();
+        cluster = watches.endpoints.cluster();
+        cursor.restart();
+        tried.clear();
+    }
+
     /** Connects to the next server, or starts a new round after a backoff if all have been tried. */
     private void connect() {
         if (listener.isClosed()) {
             return;
+        }
+        if (cluster.isReplaced()) {
+            followReplacement();
         }
         Endpoint chosen = watches.endpoints.choose(false, tried);
         if (chosen == null) {
@@ -142,7 +178,8 @@ final class WatchSession implements Watch {
         if (hasStartingPoint && cursor.hasNoPosition()) {
             cursor.startedLate(); // The last connection ended before it delivered a revision to resume from.
         }
-        HttpTransport.Stream opened = watches.transport.stream(chosen, what.request(cursor.begin()));
+        HttpTransport.Stream opened =
+                watches.transport.stream(chosen, what.request(cursor.begin()).expecting(cluster));
         stream = opened;
         readNext(opened);
     }
@@ -205,10 +242,14 @@ final class WatchSession implements Watch {
         WatchEvent event = WatchEvent.read(line);
         if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
             hasStartingPoint = true;
+
             started.complete(true);
             if (!started.getNow(true)) {
                 cursor.startedLate();
             }
+        }
+        if (!hasReceivedEvent && event.type() != WatchEvent.Type.NO_LEADER) {
+            cluster.markServed();
         }
         cursor.accept(event);
         hasReceivedEvent = true;

@@ -118,6 +118,10 @@ final class Watches implements AutoCloseable {
         return session;
     }
 
+    void clusterReplaced() {
+        open.forEach(WatchSession::leaveReplacedCluster);
+    }
+
     void unregister(WatchSession session) {
         open.remove(session);
     }

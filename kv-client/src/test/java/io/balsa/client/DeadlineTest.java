@@ -105,18 +105,19 @@ final class DeadlineTest {
         Endpoints one = Endpoints.only(new Endpoint("http://h:1"));
 
         Invocation<String> invocation = new Invocation<>(
-                new Operation<>(
-                        "put",
-                        null,
-                        false,
-                        false,
-                        () -> Operation.getRequest(RequestTarget.path("/")),
-                        null,
-                        reply -> "done"),
-                new CallOptions(Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1),
+                new Calls.Call<>(
+                        new Operation<>(
+                                "put",
+                                null,
+                                false,
+                                false,
+                                () -> Operation.getRequest(RequestTarget.path("/")),
+                                null,
+                                reply -> "done"),
+                        new CallOptions(Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1)),
                 one,
                 new LeaderSearch(one, noOther, clock),
-                (endpoint, operation) -> hanging,
+                (endpoint, operation, cluster) -> hanging,
                 TokenSource.NONE,
                 clock);
         call.set(invocation);

@@ -54,11 +54,12 @@ final class InvocationTest {
         Endpoints endpoints = Endpoints.only(Endpoint.parse("http://unused.invalid:1"));
         HttpTransport transport = new RecordingTransport();
         Invocation<String> write = new Invocation<>(
-                new Operation<>("put", null, false, false, () -> request, null, decoder),
-                new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0),
+                new Calls.Call<>(
+                        new Operation<>("put", null, false, false, () -> request, null, decoder),
+                        new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0)),
                 endpoints,
                 new LeaderSearch(endpoints, transport, clock),
-                (endpoint, operation) -> transport.open(endpoint, request),
+                (endpoint, operation, cluster) -> transport.open(endpoint, request),
                 TokenSource.NONE,
                 clock);
         write.start();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
 import io.balsa.client.internal.support.TimerThread;
@@ -29,7 +31,10 @@ final class SuspendTest {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
         supervisor = new Supervisor(clock, client.calls.watches().threads);
         Leases leases = new Leases(client.calls, timer, Runnable::run, Observers.NONE, supervisor);
-        lease = leases.startRenewing(new LeaseCalls.Granted(7, Duration.ofHours(1)), clock.nanos());
+        lease = leases.startRenewing(
+                new LeaseCalls.Granted(7, Duration.ofHours(1)),
+                Endpoints.only(Endpoint.parse("http://unused.invalid")).cluster(),
+                clock.nanos());
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
@@ -19,11 +20,14 @@ public final class BatchingSender implements Sender {
 
     private volatile boolean stopped;
 
-    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue) {
+    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue, ExpectedCluster cluster) {
         // Written by hand for a faster first call, as in Endpoint.
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof LaneKey key && endpoint.equals(key.endpoint) && queue == key.queue;
+            return other instanceof LaneKey key
+                    && endpoint.equals(key.endpoint)
+                    && queue == key.queue
+                    && cluster.equals(key.cluster);
         }
 
         @Override
@@ -49,14 +53,20 @@ public final class BatchingSender implements Sender {
     }
 
     @Override
-    public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation) {
+    public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, ExpectedCluster cluster) {
         BatchEntry batchEntry = operation.batchEntry();
         if (batchEntry == null) {
-            return transport.open(endpoint, operation.request().get());
+            return transport.open(endpoint, operation.request().get().expecting(cluster));
         }
         BatchLane lane = lanes.computeIfAbsent(
-                new LaneKey(endpoint, batchEntry.queue()),
-                key -> new BatchLane(endpoint, batchEntry.queue(), transport, timer, delivery, () -> stopped));
+                new LaneKey(endpoint, batchEntry.queue(), cluster),
+                key -> new BatchLane(
+                        endpoint,
+                        batchEntry.queue(),
+                        (server, request) -> transport.open(server, request.expecting(cluster)),
+                        timer,
+                        delivery,
+                        () -> stopped));
         return new BatchedExchange(lane, operation, batchEntry);
     }
 

@@ -31,7 +31,8 @@ public final class ObservedCall {
 
     /** Wraps a sender so that the observers see each attempt's outcome before the call does. */
     public Sender reporting(Sender sender) {
-        return (endpoint, operation) -> new Attempted(sender.open(endpoint, operation), endpoint, operation);
+        return (endpoint, operation, cluster) ->
+                new Attempted(sender.open(endpoint, operation, cluster), endpoint, operation);
     }
 
     /** Wraps a result so that the observers see it before the caller does. */

@@ -1,13 +1,14 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Operation;
 
 /** Sends an operation to a server, alone or in a batch. Thread-safe. */
 public interface Sender {
     /** Creates an exchange with {@code endpoint} without starting it. */
-    HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation);
+    HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, ExpectedCluster cluster);
 
     /** Stops sending queued operations. */
     default void stop() {}

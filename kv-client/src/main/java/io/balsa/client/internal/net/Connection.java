@@ -121,6 +121,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(from.method()), from.target(), Unpooled.wrappedBuffer(bytes));
         from.headers().forEach(request.headers()::set);
         request.headers().set(HttpHeaderNames.HOST, hostHeader);
+        String uuid = from.cluster() == null ? "" : from.cluster().uuid();
+        if (!uuid.isEmpty()) {
+            request.headers().set(ExpectedCluster.HEADER, uuid);
+        }
         if (!from.method().equals("GET")) {
             request.headers().set(FORWARD, "true");
         }
@@ -193,7 +197,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && !"close".equals(finished.request.headers().get("Connection"));
         forget(finished);
         ending = finished;
-        connections.received(response);
+        TransportException otherCluster = connections.received(finished.request, response);
+        if (otherCluster != null) {
+            close(); // Behind a load balancer, a new connection may reach another server.
+            finished.fail(otherCluster);
+            return;
+        }
         if (!isReusable || isDeadEnd(finished.request, response)) {
             close();
         }

@@ -78,11 +78,30 @@ final class ConnectionPool {
         }
     }
 
-    /** Passes the headers of a Balsa server's response to the {@link HttpTransport#onResponse} listener. */
-    void received(HttpResponse head) {
+    /**
+     * Passes the headers of a Balsa server's response to the {@link HttpTransport#onResponse} listener.
+     *
+     * @return the request's failure if the server does not serve the expected cluster, otherwise null
+     */
+    @Nullable
+    TransportException received(HttpTransport.Request request, HttpResponse head) {
+        String actual = head.headers().get(ExpectedCluster.HEADER);
+        if (actual != null && request.cluster() != null) {
+            String mismatch = request.cluster()
+                    .check(connector.endpoint(), actual, head.headers().contains("Raft-Leader"));
+            boolean isRejected = head.status().code() == 421;
+            // A 503 has no data, and may prove that a write was not applied.
+            if (isRejected || (mismatch != null && head.status().code() != 503)) {
+                return new TransportException(
+                        mismatch == null ? "the server does not serve this client's cluster yet" : mismatch,
+                        !isRejected,
+                        null);
+            }
+        }
         if (head.headers().contains("Raft-Node")) {
             onResponse.accept(head.headers());
         }
+        return null;
     }
 
     private void serve() {

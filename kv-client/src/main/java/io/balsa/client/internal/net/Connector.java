@@ -75,6 +75,10 @@ final class Connector {
         this.hostHeader = endpoint.authority();
     }
 
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
     long timeoutNanos() {
         return TimeUnit.MILLISECONDS.toNanos(connectMillisMax);
     }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends HTTP requests, and hides the HTTP library from the rest of the client. It does not handle redirects, retries or
@@ -50,14 +51,29 @@ public interface HttpTransport extends AutoCloseable {
      *
      * @param target the percent-encoded path and query
      * @param body called once a connection is available; the result may be empty and must not be modified
+     * @param cluster the cluster that must serve the request, or null for any
      */
-    record Request(String method, String target, Map<String, String> headers, Supplier<byte[]> body) {
+    record Request(
+            String method,
+            String target,
+            Map<String, String> headers,
+            Supplier<byte[]> body,
+            @Nullable ExpectedCluster cluster) {
         public static final Supplier<byte[]> NO_BODY = () -> new byte[0];
+
+        public Request(String method, String target, Map<String, String> headers, Supplier<byte[]> body) {
+            this(method, target, headers, body, null);
+        }
+
+        /** Returns a copy that fails with {@link TransportException} at a server of another cluster. */
+        public Request expecting(@Nullable ExpectedCluster expected) {
+            return new Request(method, target, headers, body, expected);
+        }
 
         public Request with(Map<String, String> more) {
             Map<String, String> all = new HashMap<>(more);
             all.putAll(headers);
-            return new Request(method, target, all, body);
+            return new Request(method, target, all, body, cluster);
         }
 
         /** Omits the headers, which may contain the token. */

@@ -75,6 +75,11 @@ final class NettyExchange implements HttpTransport.Exchange {
         }
     }
 
+    void fail(TransportException failure) {
+        transport.unregister(this);
+        reply.completeExceptionally(failure);
+    }
+
     /** Returns whether the exchange has completed, failed or been aborted. */
     boolean isFinished() {
         return reply.isDone();

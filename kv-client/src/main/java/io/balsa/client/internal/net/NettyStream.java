@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTransport.Stream, Connector.Caller {
     private final HttpTransport.Request request;
     private final EventLoop loop;
-    private final Consumer<HttpResponse> onHead;
+    private final ConnectionPool connections;
 
     private @Nullable Channel channel;
     private @Nullable CompletableFuture<HttpTransport.Part> pendingRead;
@@ -40,13 +39,13 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     private boolean isComplete;
     private @Nullable TransportException failure;
 
-    NettyStream(HttpTransport.Request request, EventLoop loop, Consumer<HttpResponse> onHead) {
-        this.onHead = onHead;
+    NettyStream(HttpTransport.Request request, EventLoop loop, ConnectionPool connections) {
+        this.connections = connections;
         this.request = request;
         this.loop = loop;
     }
 
-    void start(ConnectionPool connections) {
+    void start() {
         try {
             connections.connect(this);
         } catch (RejectedExecutionException closed) {
@@ -142,7 +141,11 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
                 throw new IOException("the response is not HTTP");
             }
             if (message instanceof HttpResponse begun) {
-                onHead.accept(begun);
+                TransportException otherCluster = connections.received(request, begun);
+                if (otherCluster != null) {
+                    fail(otherCluster);
+                    return;
+                }
                 // Skip an interim 1xx response.
                 head = begun.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : begun;
             }

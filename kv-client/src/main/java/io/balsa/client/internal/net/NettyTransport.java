@@ -86,9 +86,9 @@ public final class NettyTransport implements HttpTransport {
 
     @Override
     public Stream stream(Endpoint endpoint, Request request) {
-        NettyStream stream = new NettyStream(
-                request.with(Map.of(Connection.FORWARD, "true")), loop, connections(endpoint)::received);
-        stream.start(connections(endpoint));
+        NettyStream stream =
+                new NettyStream(request.with(Map.of(Connection.FORWARD, "true")), loop, connections(endpoint));
+        stream.start();
         return stream;
     }
 

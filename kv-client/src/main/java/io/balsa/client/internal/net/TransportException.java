@@ -4,7 +4,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A request ended without a response. */
+/** A request ended without a response from its cluster. */
 public final class TransportException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ public final class TransportException extends Exception {
         return new TransportException(text, true, cause);
     }
 
-    /** Returns whether the server may have received any of the request. False means that it certainly has not. */
+    /** Returns whether the request may have had an effect. If not, it was never sent, or another cluster rejected it. */
     public boolean maybeSent() {
         return maybeSent;
     }

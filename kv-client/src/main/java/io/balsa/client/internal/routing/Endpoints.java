@@ -41,6 +41,8 @@ public final class Endpoints {
     private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
 
     private volatile Consumer<Endpoint> verifier = endpoint -> {};
+    private volatile Runnable otherClusterListener = () -> {};
+    private volatile Cluster cluster = new Cluster(this, "");
 
     // Guarded by this.
     /** The configured endpoints, followed by the learned ones in order of discovery. */
@@ -65,6 +67,34 @@ public final class Endpoints {
     /** Returns an instance with a single endpoint, which never learns others. */
     public static Endpoints only(Endpoint endpoint) {
         return new Endpoints(List.of(endpoint), false, System::nanoTime);
+    }
+
+    /** Returns the cluster that new requests must expect. */
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    synchronized boolean isConfigured(Endpoint endpoint) {
+        return known.subList(0, configured).contains(endpoint);
+    }
+
+    /** Sets the listener that is called whenever a configured endpoint responds for another cluster. */
+    public void onOtherCluster(Runnable listener) {
+        otherClusterListener = listener;
+    }
+
+    void metOtherCluster() {
+        otherClusterListener.run();
+    }
+
+    /** Switches to another cluster, and forgets what was learned about the previous one. */
+    synchronized void replaceCluster(String uuid) {
+        cluster.markReplaced();
+        retain(Set.of());
+        leader = null;
+        terms.clear();
+        newestRevision.set(0);
+        cluster = new Cluster(this, uuid);
     }
 
     /** Returns the server to try next, or null if all are in {@code tried}. */

@@ -162,7 +162,8 @@ public final class LeaderSearch {
             if (!isCurrent(this)) {
                 return;
             }
-            HttpTransport.Exchange request = transport.open(server, Operation.getRequest(STATUS));
+            HttpTransport.Exchange request =
+                    transport.open(server, Operation.getRequest(STATUS).expecting(endpoints.cluster()));
             AtomicBoolean late = new AtomicBoolean();
             Runnable disarm = timer.arm(REQUEST_TIMEOUT, () -> {
                 if (!request.abortUnsent(NO_CONNECTION)) {

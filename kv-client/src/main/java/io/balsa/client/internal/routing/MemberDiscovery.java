@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps {@link Endpoints} up to date with the cluster's members, in the background. An advertised address is added only
- * after it has responded with this cluster's ID, so calls do not wait for addresses on another network. Thread-safe.
+ * after it has responded with this cluster's ID and UUID, so calls do not wait for addresses on another network.
+ * Thread-safe.
  */
 public final class MemberDiscovery {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
@@ -139,7 +140,8 @@ public final class MemberDiscovery {
     }
 
     private void get(HttpTransport transport, Endpoint server, String path, Consumer<View> then) {
-        HttpTransport.Exchange exchange = transport.open(server, Operation.getRequest(RequestTarget.path(path)));
+        HttpTransport.Exchange exchange = transport.open(
+                server, Operation.getRequest(RequestTarget.path(path)).expecting(endpoints.cluster()));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();

@@ -1,0 +1,66 @@
+package io.balsa.client.internal.routing;
+
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.ExpectedCluster;
+import io.balsa.client.internal.support.OneLine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One cluster that a client uses or has used. Its UUID is learned from a configured endpoint, and then never changes.
+ * Whatever is valid in only one cluster, such as a lease ID, is sent with that instance. Thread-safe.
+ */
+public final class Cluster implements ExpectedCluster {
+    private final Endpoints endpoints;
+    private volatile String uuid;
+    private volatile boolean hasServed;
+    private volatile boolean isReplaced;
+
+    Cluster(Endpoints endpoints, String uuid) {
+        this.endpoints = endpoints;
+        this.uuid = uuid;
+    }
+
+    @Override
+    public String uuid() {
+        return uuid;
+    }
+
+    /** Returns whether the client has left this cluster. If it returns later, it uses a new instance. */
+    public boolean isReplaced() {
+        return isReplaced;
+    }
+
+    void markReplaced() {
+        isReplaced = true;
+    }
+
+    /** Returns whether the client has seen this cluster with a leader, or has watched keys in it. */
+    boolean hasServed() {
+        return hasServed;
+    }
+
+    /** Records that the cluster has served a request whose response names no leader. */
+    public void markServed() {
+        hasServed = true;
+    }
+
+    @Override
+    public @Nullable String check(Endpoint server, String actualUuid, boolean hasLeader) {
+        if (actualUuid.equals(NONE)) {
+            return null;
+        }
+        if (uuid.isEmpty() && endpoints.isConfigured(server)) {
+            uuid = actualUuid;
+        }
+        if (uuid.isEmpty() || uuid.equals(actualUuid)) {
+            if (hasLeader && !hasServed) {
+                hasServed = true;
+            }
+            return isReplaced ? "the response came from a cluster that was replaced" : null;
+        }
+        if (!isReplaced && endpoints.isConfigured(server)) {
+            endpoints.metOtherCluster();
+        }
+        return "the server belongs to cluster " + OneLine.of(actualUuid) + ", not to " + uuid;
+    }
+}
