@@ -107,7 +107,7 @@ public final class Store implements AutoCloseable {
         } catch (UnreadableFileException unreadable) {
             throw new StorageException(
                     unreadable.getMessage() + " Check the disk, then restart the server. If the error persists, the"
-                            + " other files may be intact. " + DamageRules.advice(path, node),
+                            + " other files may be intact. " + DamageRules.advice(path),
                     unreadable);
         }
     }
