@@ -36,8 +36,6 @@ class SimulationTest {
                         "etcd Txn Transacted",
                         "etcd GrantEtcd Granted",
                         "etcd Revoke Ended",
-                        "user with a password allowed",
-                        "user with a password denied",
                         "operator user removed",
                         "read overtaken by a write",
                         "lost log repaired",
@@ -47,6 +45,13 @@ class SimulationTest {
                         "flush lost in a crash",
                         "flush survived a crash",
                         "long key");
+    }
+
+    /** These events occur about once in 50 seeds, so the range above would cover them only by chance. */
+    @Test
+    void userWithAPasswordIsAllowedAndDenied() {
+        assertThat(FrozenRuns.run(12_194).counts())
+                .containsKeys("user with a password allowed", "user with a password denied");
     }
 
     @Test
