@@ -73,14 +73,18 @@
     (doseq [round (range) :while (running?)
             :let [lasting (when end (lasting-number test fault round))
                   ;; Brief cuts would heal a concurrent partition.
-                  permits (int (if (or lasting (= :brief-cuts fault)) 2 1))]]
-      (.acquire room permits)
+                  permits (int (if (or lasting (= :brief-cuts fault)) 2 1))
+                  ;; These need a whole cluster, so they begin alone. Another fault may then overlap them.
+                  start-permits (int (if (#{:member :wipe} fault) 2 permits))]]
+      (.acquire room start-permits)
       (let [refused? (try
-                       (when (running?)
-                         (let [step (cond-> {:f begin}
-                                      lasting (assoc :lasting lasting)
-                                      (at-leader? test lasting) (assoc :at-leader? true))
-                               refused? (= :refused (:value (apply! test fault step)))]
+                       (when-let [begun (try
+                                          (when (running?)
+                                            (apply! test fault (cond-> {:f begin}
+                                                                 lasting (assoc :lasting lasting)
+                                                                 (at-leader? test lasting) (assoc :at-leader? true))))
+                                          (finally (.release room (int (- start-permits permits)))))]
+                         (let [refused? (= :refused (:value begun))]
                            (when end
                              (when-not refused?
                                (if lasting (wait! lasting-ms lasting-ms) (wait! 1500 5000)))

@@ -11,21 +11,22 @@
   (first (filter #(= node (:id %)) (db/members test))))
 
 (defn- whole?
-  "Whether every node votes and has all that the leader has: only then may one lose its disk."
-  [test]
+  "Whether every node votes and has the log up to this index: only then may one lose its disk."
+  [test index]
   (let [members (db/members test)]
     (and (not @(get-in test [:db :replacing?]))
          (= (count members) (count (:nodes test)))
-         (every? #(and (= "voter" (:role %)) (= 0 (:lag % 0))) members))))
+         (every? #(and (= "voter" (:role %)) (<= index (:matchIndex % 0))) members))))
 
 (defn- becomes-whole?
-  "Whether the cluster is whole at some moment of the next second. Under load, a follower is usually an entry behind."
+  "Whether every node gets the leader's current log within 15 s, which allows for a server that is still starting."
   [test]
-  (let [end (+ (System/nanoTime) 1000000000)]
-    (loop []
-      (or (whole? test)
-          (and (< (System/nanoTime) end)
-               (do (Thread/sleep 20) (recur)))))))
+  (when-let [index (:lastLogIndex (db/leader-status test))]
+    (let [end (+ (System/nanoTime) 15000000000)]
+      (loop []
+        (or (whole? test index)
+            (and (< (System/nanoTime) end)
+                 (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
   "Waits until the node votes with a new disk, and returns the proof. Calls absent! while it is not listed."
