@@ -73,6 +73,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
      */
     public static void forClientCommand() {
         System.setProperty(CLIENT_COMMAND_PROPERTY, "true");
+        // For the warnings of the Java client.
+        System.setProperty("java.util.logging.SimpleFormatter.format", "balsa: %5$s%6$s%n");
     }
 
     @Override

@@ -77,7 +77,8 @@ final class ClusterUuidTest {
             String[] status = {"status", "--timeout=1m", "--endpoints=" + endpoints};
             assertThat(LocalNode.run(Balsa.commandLine(Map.of(), status), status)
                             .output())
-                    .contains("second-cluster", uuid(n1));
+                    .contains("second-cluster", uuid(n1) + ": n1")
+                    .doesNotContain("two-clusters");
         }
     }
 

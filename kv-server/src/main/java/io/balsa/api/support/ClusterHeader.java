@@ -52,7 +52,7 @@ public final class ClusterHeader implements Service {
             throw new Refused(Problem.of(Problems.WRONG_CLUSTER, "this server does not serve a known cluster yet")
                     .asRetryable());
         }
-        if (!uuid.equals(expected)) {
+        if (!uuid.equalsIgnoreCase(expected)) {
             throw new Refused(Problem.of(
                     Problems.WRONG_CLUSTER,
                     "this server belongs to cluster " + uuid + ", not to the one in Raft-Cluster"));

@@ -16,11 +16,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -98,9 +100,11 @@ public final class StatusCommand implements Callable<Integer> {
         rows.stream()
                 .map(Row::status)
                 .filter(status -> status.has("clusterUuid"))
-                .map(status -> "cluster " + status.text("clusterId") + ", UUID " + status.text("clusterUuid"))
-                .distinct()
-                .forEach(line -> out.printf("%n%s%n", line));
+                .collect(Collectors.groupingBy(
+                        status -> "cluster " + status.text("clusterId") + ", UUID " + status.text("clusterUuid"),
+                        LinkedHashMap::new,
+                        Collectors.mapping(status -> status.text("id"), Collectors.joining(", "))))
+                .forEach((cluster, servers) -> out.printf("%n%s: %s%n", cluster, servers));
     }
 
     /** Warns about servers that are reached over the network without TLS. */

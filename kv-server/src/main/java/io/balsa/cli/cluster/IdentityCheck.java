@@ -20,17 +20,15 @@ final class IdentityCheck {
     private IdentityCheck() {}
 
     static List<Finding> conflicts(List<Server> responding) {
-        List<Finding> findings = new ArrayList<>(differences(responding));
-        if (!findings.isEmpty()) {
-            // Conflicts replace the servers' own findings, but this one explains them.
-            responding.stream()
-                    .map(server -> server.status().body())
-                    .filter(status -> status.has("claimedBy"))
-                    .map(status -> HealthCheck.claimed(
-                            status.text("id"), status.text("raftAddress"), status.text("claimedBy")))
-                    .forEach(findings::add);
-        }
-        return findings;
+        List<Finding> differences = differences(responding);
+        // A claim explains the difference, and needs another remedy: that server is already a member.
+        List<Finding> claims = responding.stream()
+                .map(server -> server.status().body())
+                .filter(status -> status.has("claimedBy"))
+                .map(status ->
+                        HealthCheck.claimed(status.text("id"), status.text("raftAddress"), status.text("claimedBy")))
+                .toList();
+        return differences.isEmpty() || claims.isEmpty() ? differences : claims;
     }
 
     private static List<Finding> differences(List<Server> responding) {

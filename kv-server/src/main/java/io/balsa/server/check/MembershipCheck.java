@@ -123,9 +123,10 @@ final class MembershipCheck {
                         + config.cluster().peers().get(peer))
                 .collect(Collectors.joining(" && "));
         return "To discard all data and form a new cluster, stop all servers, empty their data directories and keep --peers."
-                + " To keep the data of " + self + ": (1) Start " + self + " without --peers. (2) Start " + otherPeers
+                + " To keep the data of " + self + ": (1) Start " + self
+                + " without --peers, and add --join to its settings once the others have joined. (2) Start "
+                + otherPeers
                 + " with empty data directories and --join instead of --peers." + advertise
-                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions
-                + " (4) Add --join to the settings of " + self + ".";
+                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions;
     }
 }
