@@ -68,7 +68,7 @@
    [["api/lease/LockService.java" "Holder holder = ((QueryResult.Lock) result).holder();" "Holder holder = null;"]]
 
    "a backup does not wait for a checkpoint"
-   [["server/StoreBackups.java" "return store.requestCheckpoint();" "return 0;"]]})
+   [["server/StoreBackups.java" "return store.requestCheckpoint();" "return Math.min(1, store.requestCheckpoint());"]]})
 
 (def controls
   "Each as [bug workload nemesis options]."
