@@ -30,6 +30,7 @@ import io.balsa.process.TcpProxy;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -191,7 +192,7 @@ final class OtherClusterTest {
     /** Stands in for a follower whose leader advertises the other cluster's address. */
     private void redirectToOther() throws IOException {
         HttpServer follower = HttpServer.create();
-        eventually(() -> follower.bind(new InetSocketAddress("127.0.0.1", port), 0));
+        eventually(() -> follower.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0));
         follower.createContext("/", request -> {
             request.getResponseHeaders().add("Location", other.url + request.getRequestURI());
             request.sendResponseHeaders(307, -1);
