@@ -318,6 +318,7 @@ public final class RaftLoop {
             reads.confirmed(read.id(), read.readIndex());
         }
         reads.serve(stateMachine.lastApplied(), nanoClock.getAsLong());
+        admission.pacer.listingWindow.historyRead(readyReads.historyWork());
         lockWaits.respondToChanged();
     }
 

@@ -97,6 +97,11 @@ public final class ReadyReads {
         historyCredit = HISTORY_SHARE * Math.min(work, budget.work());
     }
 
+    /** Returns the work that this loop iteration has spent on history reads. */
+    public long historyWork() {
+        return history.turnWork;
+    }
+
     public void beginTurn() {
         points.turnWork = 0;
         scans.turnWork = 0;

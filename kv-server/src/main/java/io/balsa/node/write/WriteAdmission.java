@@ -74,6 +74,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     public void advance(int ticks) {
         tick += ticks;
+        pacer.listingWindow.advance(ticks);
     }
 
     public void expire() {

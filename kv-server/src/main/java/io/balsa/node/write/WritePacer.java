@@ -72,6 +72,8 @@ public final class WritePacer {
         }
     }
 
+    public final ListingWindow listingWindow = new ListingWindow();
+
     private final Raft raft;
     private final long turnBytesMax;
     private final Consumer<Write> propose;
@@ -126,12 +128,16 @@ public final class WritePacer {
     }
 
     private boolean hasCapacity(Lane lane) {
-        return !raft.isLeader()
-                || (lane.unapplied < lane.limit && raft.replication().unappliedBytes() < UNAPPLIED_BYTES_MAX);
+        if (!raft.isLeader()) {
+            return true;
+        }
+        long bytes = raft.replication().unappliedBytes();
+        return lane.unapplied < lane.limit && bytes < UNAPPLIED_BYTES_MAX && listingWindow.hasCapacity(bytes);
     }
 
     private void admit(Lane lane, Write write) {
         turnBytes += write.command().remaining();
+        listingWindow.admitted(write.command().remaining());
         lane.unapplied++;
         lane.admittedThisTurn++;
         propose.accept(write);
