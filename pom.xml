@@ -57,6 +57,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <vertx.version>5.1.10</vertx.version>
     <jackson.version>2.21.10</jackson.version>
+    <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <micrometer.version>1.17.4</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -241,7 +242,7 @@
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
       </dependency>
-      <!-- Vert.x 5.1 lists a version of this that was never published; jetcd asks for this one. -->
+      <!-- Vert.x lists a version of this that was never published; jetcd asks for this one. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>

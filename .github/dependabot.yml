@@ -6,6 +6,7 @@ updates:
     # The version caps in docs/internals/dependencies.md.
     ignore:
       - { dependency-name: 'com.google.errorprone:*', versions: ['(2.42.0,)'] }
+      - { dependency-name: 'org.lmdbjava:*', versions: ['[0.10.0,)'] }
       - { dependency-name: 'org.codehaus.mojo:exec-maven-plugin', versions: ['[3.7.0,)'] }
       - { dependency-name: 'org.codehaus.mojo:flatten-maven-plugin', versions: ['[1.9.0,)'] }
     groups:
