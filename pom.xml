@@ -55,7 +55,7 @@
 
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.22.Final</netty.version>
-    <vertx.version>5.1.10</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <jackson.version>2.21.10</jackson.version>
     <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
