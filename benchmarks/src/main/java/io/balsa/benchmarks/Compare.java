@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -53,6 +54,7 @@ public final class Compare implements Callable<Integer> {
                     + " plain HTTP/1.1; balsa-other: see --other-balsa-jar; balsa-history: with history on;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
                     + " the kubernetes workloads;"
+                    + " zookeeper-delay-N: with a flushDelay of N ms;"
                     + " balsa-follower: writes forwarded by one follower; redis-alone:"
                     + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
                     + " Sentinel), mongodb: only with --fail-over.")
@@ -218,6 +220,7 @@ public final class Compare implements Callable<Integer> {
 
     private final String command;
     private final PrintStream console;
+    final Results results = new Results();
 
     private Compare(String command, PrintStream console) {
         this.command = command;
@@ -239,6 +242,26 @@ public final class Compare implements Callable<Integer> {
                 .execute(arguments);
     }
 
+    /** Returns a comparison that has yet to run. */
+    static Compare of(PrintStream console, List<String> arguments) {
+        Compare compare = new Compare("benchmarks/compare " + String.join(" ", arguments), console);
+        new CommandLine(compare).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.toArray(String[]::new));
+        return compare;
+    }
+
+    /** Returns why each of the systems that cannot run on this machine is unavailable. */
+    List<String> missing() {
+        return Stream.concat(
+                        Stream.ofNullable(optionConflict()),
+                        systemNames.stream().map(name -> missing(named(name))))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    List<String> versions() {
+        return versions(systemNames.stream().map(this::named).toList());
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         String conflict = optionConflict();
@@ -247,11 +270,11 @@ public final class Compare implements Callable<Integer> {
             return EXIT_FAILURE;
         }
         Files.createDirectories(work);
-        Results results = new Results();
+
         if (flushDelayMillis > 0) {
             results.note("Every flush has a simulated delay of " + flushDelayMillis + " ms.");
         }
-        List<MeasuredSystem> systems = available(results);
+        List<MeasuredSystem> systems = available();
         if (systems.isEmpty()) {
             console.println("There is nothing to measure."
                     + (failOvers == 0 ? " Kafka, Redis and MongoDB require --fail-over." : ""));
@@ -273,17 +296,17 @@ public final class Compare implements Callable<Integer> {
             loads.run(() -> report.write(out));
         }
         for (MeasuredSystem system : settings.systems()) {
-            timeCalls(system, settings, results);
+            timeCalls(system, settings);
             report.write(out);
         }
         FailOvers failoverRuns = new FailOvers(settings, results, console);
         Growth growing = new Growth(settings, loads, console);
         for (MeasuredSystem system : systems) {
             if (!system.usesWrk()) {
-                guarded(results, system.name() + ", fail-over", () -> breakLeaders(system, failoverRuns));
+                guarded(system.name() + ", fail-over", () -> breakLeaders(system, failoverRuns));
                 report.write(out);
                 if (!growth.isEmpty() && !system.failOverOnly()) {
-                    guarded(results, system.name() + ", growth", () -> growing.run(system, growth));
+                    guarded(system.name() + ", growth", () -> growing.run(system, growth));
                     report.write(out);
                 }
             }
@@ -306,16 +329,16 @@ public final class Compare implements Callable<Integer> {
         return SlowDisk.unavailable().orElse(null);
     }
 
-    private void timeCalls(MeasuredSystem system, Settings settings, Results results) throws InterruptedException {
+    private void timeCalls(MeasuredSystem system, Settings settings) throws InterruptedException {
         if (roundTripMillis > 0) {
             console.println("round trips: " + system.name());
             RoundTrips roundTrips = new RoundTrips(settings, Duration.ofMillis(roundTripMillis), results);
-            guarded(results, system.name() + ", round trips", () -> roundTrips.run(system));
+            guarded(system.name() + ", round trips", () -> roundTrips.run(system));
         }
         if (besideWrites) {
             console.println("beside writes: " + system.name());
             BesideWrites calls = new BesideWrites(settings, Duration.ofMillis(flushDelayMillis), results);
-            guarded(results, system.name() + ", beside writes", () -> calls.run(system));
+            guarded(system.name() + ", beside writes", () -> calls.run(system));
         }
     }
 
@@ -334,7 +357,7 @@ public final class Compare implements Callable<Integer> {
         void run() throws Exception;
     }
 
-    private void guarded(Results results, String what, Part part) throws InterruptedException {
+    private void guarded(String what, Part part) throws InterruptedException {
         try {
             part.run();
         } catch (InterruptedException interrupted) {
@@ -368,7 +391,7 @@ public final class Compare implements Callable<Integer> {
     }
 
     /** Returns the requested systems that can run on this machine. Prints and records a note for each other one. */
-    private List<MeasuredSystem> available(Results results) {
+    private List<MeasuredSystem> available() {
         List<MeasuredSystem> systems = new ArrayList<>();
         for (String name : systemNames) {
             MeasuredSystem system = named(name);
@@ -399,6 +422,11 @@ public final class Compare implements Callable<Integer> {
     }
 
     private MeasuredSystem named(String name) {
+        if (name.matches(ZooKeeperServers.WITH_FLUSH_DELAY + "[1-9]\\d{0,3}")) {
+            int delay = Integer.parseInt(name.substring(ZooKeeperServers.WITH_FLUSH_DELAY.length()));
+            return new MeasuredSystem(
+                    name, new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap, delay), DriverKind.ZOOKEEPER_ASYNC);
+        }
         ServerKind balsa = balsa("balsa", balsaJar, balsaJavaOptions);
         ServerKind etcd = new EtcdServers(etcdQuotaBytes);
         ServerKind zooKeeper = new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap);

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs ZooKeeper from Maven Central's jars, by default with the heap size of its own start script. */
 public final class ZooKeeperServers implements ServerKind {
+    /** The start of a system's name, which ends with its {@code flushDelay} in milliseconds. */
+    public static final String WITH_FLUSH_DELAY = "zookeeper-delay-";
+
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
     private static final int QUERY_TIMEOUT_MILLIS = 500;
     private static final int CREATE_TIMEOUT_MILLIS = 1_000;
@@ -31,9 +34,16 @@ public final class ZooKeeperServers implements ServerKind {
     private final Path jars;
     private final String java;
     private final String heap;
+    private final int flushDelayMillis;
 
     /** Configures the servers. The directory {@code jars} contains ZooKeeper and its dependencies. */
     public ZooKeeperServers(Path jars, String java, String heap) {
+        this(jars, java, heap, 0);
+    }
+
+    /** Also sets {@code flushDelay}, the time for which a server collects writes before it flushes them. */
+    public ZooKeeperServers(Path jars, String java, String heap, int flushDelayMillis) {
+        this.flushDelayMillis = flushDelayMillis;
         this.jars = jars.toAbsolutePath();
         this.java = java;
         this.heap = heap;
@@ -41,7 +51,7 @@ public final class ZooKeeperServers implements ServerKind {
 
     @Override
     public String name() {
-        return "zookeeper";
+        return flushDelayMillis == 0 ? "zookeeper" : WITH_FLUSH_DELAY + flushDelayMillis;
     }
 
     @Override
@@ -57,9 +67,14 @@ public final class ZooKeeperServers implements ServerKind {
     @Override
     public String options(Tuning tuning) {
         return heap
+                + (flushDelayMillis == 0 ? "" : " " + flushDelayFlag())
                 + (tuning == Tuning.TIGHT
                         ? " " + TIGHT_FLAG + " " + TIGHT_TIMES.strip().replace('\n', ' ')
                         : "");
+    }
+
+    private String flushDelayFlag() {
+        return "-Dzookeeper.flushDelay=" + flushDelayMillis;
     }
 
     @Override
@@ -82,7 +97,7 @@ public final class ZooKeeperServers implements ServerKind {
         Path file = self.directory().resolve("zoo.cfg");
         Files.writeString(file, config);
         Files.writeString(self.directory().resolve("logback.xml"), LOGBACK);
-        List<String> command = new ArrayList<>(List.of(java, heap));
+        List<String> command = new ArrayList<>(List.of(java, heap, flushDelayFlag()));
         if (tuning == Tuning.TIGHT) {
             command.add(TIGHT_FLAG);
         }

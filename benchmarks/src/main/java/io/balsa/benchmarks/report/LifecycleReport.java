@@ -1,7 +1,5 @@
 package io.balsa.benchmarks.report;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,7 @@ final class LifecycleReport {
     }
 
     Markdown table() {
-        Markdown table = Markdown.table(cells("", bySystem.keySet().stream()));
+        Markdown table = Markdown.table(cells("", bySystem.keySet().stream().map(SystemNames::of)));
         row(table, "Start to first write, s", Lifecycle::startSeconds);
         int seconds = bySystem.values().iterator().next().get(0).light().seconds();
         lightRows(
@@ -84,14 +82,15 @@ final class LifecycleReport {
         return Stream.concat(Stream.of(first), others).toArray(String[]::new);
     }
 
-    /** Draws the phases end to end. The start and the failover take no space, so that the systems' curves align. */
+    /** Draws the two bursts end to end. The failover takes no space, so that the systems' curves align. */
     Plot plot() {
         Lifecycle any = bySystem.values().iterator().next().get(0);
-        int killedAt = any.light().seconds() + any.first().completed().size();
         Plot plot = Plot.overTime(
-                "A light load, a burst, and the same burst on a new leader",
-                "seconds of load, without the outage; the leader is killed at " + killedAt,
+                (any.workload().endsWith("kubernetes") ? "A Kubernetes-like burst" : "A burst of puts and gets")
+                        + " on a new cluster, and on its next leader",
+                "seconds of load, without the outage",
                 "operations/s");
+        plot.mark("leader killed", any.first().completed().size() + 0.5);
         bySystem.forEach((system, runs) -> IntStream.range(0, timeline(any).size())
                 .forEach(second -> {
                     double median =
@@ -102,12 +101,10 @@ final class LifecycleReport {
     }
 
     private static List<Double> timeline(Lifecycle run) {
-        List<Double> rates = new ArrayList<>(
-                Collections.nCopies(run.light().seconds(), run.light().perSecond()));
-        Stream.of(run.first(), run.afterFailover())
+        return Stream.of(run.first(), run.afterFailover())
                 .flatMap(burst -> burst.completed().stream())
-                .forEach(count -> rates.add(count.doubleValue()));
-        return rates;
+                .map(Long::doubleValue)
+                .toList();
     }
 
     private static Spread spread(List<Lifecycle> runs, ToDoubleFunction<Lifecycle> figure) {

@@ -25,6 +25,7 @@ public final class Plot {
     private final String yLabel;
     private final boolean linearX;
     private final Map<String, List<Point>> curves = new LinkedHashMap<>();
+    private final Map<String, Double> marks = new LinkedHashMap<>();
 
     Plot(String title, String xLabel, String yLabel) {
         this(title, xLabel, yLabel, false);
@@ -51,6 +52,11 @@ public final class Plot {
         }
     }
 
+    /** Marks an event with a vertical line. */
+    void mark(String event, double x) {
+        marks.put(event, x);
+    }
+
     /** Returns whether at least one curve has two points. */
     boolean isWorthDrawing() {
         return curves.values().stream().anyMatch(points -> points.size() > 1);
@@ -59,22 +65,29 @@ public final class Plot {
     public String svg() {
         Axis x = axis(point -> new double[] {point.x()}, LEFT, WIDTH - RIGHT, linearX);
         Axis y = axis(point -> new double[] {point.y().least(), point.y().greatest()}, HEIGHT - BOTTOM, TOP, false);
-        StringBuilder svg = new StringBuilder();
-        svg.append(text(
-                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
-                        + " font-size=\"12\">%n<rect width=\"%d\" height=\"%d\" fill=\"#ffffff\"/>%n",
-                WIDTH, HEIGHT, WIDTH, HEIGHT));
+        StringBuilder svg = canvas(WIDTH, HEIGHT);
         label(svg, LEFT, TOP - 18, "start", "<tspan font-weight=\"bold\">" + escape(title) + "</tspan>");
         label(svg, (LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 12, "middle", escape(xLabel));
         svg.append(text(
                 "<text transform=\"translate(16 %d) rotate(-90)\" text-anchor=\"middle\">%s</text>%n",
                 (TOP + HEIGHT - BOTTOM) / 2, escape(yLabel)));
         grid(svg, x, y);
+        marks.forEach((event, at) -> {
+            svg.append(line(x.at(at), TOP, x.at(at), HEIGHT - BOTTOM, "#000000", 1));
+            label(svg, x.at(at) + 4, HEIGHT - BOTTOM - 6, "start", escape(event));
+        });
         int number = 0;
         for (Map.Entry<String, List<Point>> curve : curves.entrySet()) {
             curve(svg, curve.getKey(), curve.getValue(), number++, x, y);
         }
         return svg.append("</svg>\n").toString();
+    }
+
+    static StringBuilder canvas(int width, int height) {
+        return new StringBuilder(text(
+                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
+                        + " font-size=\"12\">%n<rect width=\"%d\" height=\"%d\" fill=\"#ffffff\"/>%n",
+                width, height, width, height));
     }
 
     private interface Values {
@@ -145,7 +158,7 @@ public final class Plot {
     }
 
     /** Returns the color of the system with which a curve's name starts. It is the same in all charts. */
-    private static String color(String curve) {
+    static String color(String curve) {
         return switch (curve.split("[^a-z]", 2)[0]) {
             case "balsa" -> "#0072b2";
             case "etcd" -> "#d55e00";
@@ -175,17 +188,17 @@ public final class Plot {
         svg.append(text("<path d=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>%n", path, color));
         int legendY = TOP + 10 + number * LEGEND_LINE;
         svg.append(line(WIDTH - RIGHT + 12, legendY, WIDTH - RIGHT + 32, legendY, color, 3));
-        label(svg, WIDTH - RIGHT + 38, legendY + 4, "start", escape(name));
+        label(svg, WIDTH - RIGHT + 38, legendY + 4, "start", escape(SystemNames.of(name)));
         svg.append("</g>\n");
     }
 
-    private static String line(double x1, double y1, double x2, double y2, String color, int width) {
+    static String line(double x1, double y1, double x2, double y2, String color, int width) {
         return text(
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"%d\"/>%n",
                 x1, y1, x2, y2, color, width);
     }
 
-    private static void label(StringBuilder svg, double x, double y, String anchor, String content) {
+    static void label(StringBuilder svg, double x, double y, String anchor, String content) {
         svg.append(text("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n", x, y, anchor, content));
     }
 
@@ -193,11 +206,11 @@ public final class Plot {
         return tick == Math.rint(tick) || tick >= 1 ? text("%,.0f", tick) : text("%.3g", tick);
     }
 
-    private static String escape(String plain) {
+    static String escape(String plain) {
         return plain.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 
-    private static String text(String format, Object... arguments) {
+    static String text(String format, Object... arguments) {
         return String.format(Locale.ROOT, format, arguments);
     }
 }

@@ -242,10 +242,10 @@ public final class Report {
 
     private void draw() {
         plots.clear();
-        Plot rate = new Plot("Put throughput", "clients, one operation in flight each", "puts/s");
-        Plot tail = new Plot(
-                "Put latency, 99th percentile", "clients, one operation in flight each", "p99 in ms, corrected");
-        Plot cpu = new Plot("CPU of all servers", "clients, one operation in flight each", "CPU s per 10,000 puts");
+        Plot rate = new Plot("Put throughput", "concurrent callers of one client", "puts/s");
+        Plot tail =
+                new Plot("Put latency, 99th percentile", "concurrent callers of one client", "p99 in ms, corrected");
+        Plot cpu = new Plot("CPU of all servers", "concurrent callers of one client", "CPU s per 10,000 puts");
         Plot growth = new Plot("Put throughput by number of keys", "keys", "puts/s");
         int mostClients = results.runs().stream().mapToInt(Run::clients).max().orElse(0);
         results.cases().forEach((of, rounds) -> {
@@ -275,6 +275,9 @@ public final class Report {
         put("puts-p99.svg", tail);
         put("puts-cpu.svg", cpu);
         put("growth.svg", growth);
+        if (!results.outages().isEmpty()) {
+            plots.put("failover.svg", FailOverChart.svg(results.outages()));
+        }
         lifecycles().forEach((name, runs) -> put(name + ".svg", new LifecycleReport(runs).plot()));
     }
 
@@ -292,7 +295,7 @@ public final class Report {
         return Markdown.spread(Results.spread(rounds, number));
     }
 
-    private static String median(List<Run> rounds, ToDoubleFunction<Run> number) {
+    static String median(List<Run> rounds, ToDoubleFunction<Run> number) {
         return Markdown.number(Results.spread(rounds, number).median());
     }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /** The measurements of one comparison so far, in chronological order. Not thread-safe. */
 public final class Results {
@@ -56,6 +58,24 @@ public final class Results {
 
     public boolean hasFailed() {
         return failed;
+    }
+
+    /** Returns how many of Balsa's operations failed without an injected fault, plus the writes that it lost. */
+    public long balsaFailures() {
+        return balsaSum(runs, Run::system, run -> run.result().failed())
+                + balsaSum(besideWrites, CallLatency::system, CallLatency::failed)
+                + balsaSum(
+                        lifecycles,
+                        Lifecycle::system,
+                        run -> run.light().failed() + run.first().failed())
+                + balsaSum(outages, Outage::system, Outage::lost);
+    }
+
+    private static <T> long balsaSum(List<T> all, Function<T, String> system, ToLongFunction<T> count) {
+        return all.stream()
+                .filter(each -> system.apply(each).startsWith("balsa"))
+                .mapToLong(count)
+                .sum();
     }
 
     public List<Run> runs() {

@@ -45,6 +45,23 @@ final class ReportTest {
     }
 
     @Test
+    void failoverBarsAreProportionalToTheMedians() {
+        String svg = FailOverChart.svg(List.of(
+                new Outage("balsa", "default", "kill", 1, 100, 100, 10, 0),
+                new Outage("balsa", "default", "kill", 2, 300, 300, 10, 0),
+                new Outage("etcd", "tight", "stop", 1, 800, 800, 10, 0)));
+        assertThat(svg)
+                .containsSubsequence(
+                        "is killed",
+                        ">Balsa<",
+                        "x2=\"300.0\"",
+                        ">200 (100–300)<",
+                        "hangs",
+                        ">etcd, tight timeouts<",
+                        "x2=\"600.0\"");
+    }
+
+    @Test
     void aSpreadIsTheMedianWithItsRange() {
         assertThat(Spread.of(List.of(5.0, 1.0, 9.0, Double.NaN))).isEqualTo(new Spread(5, 1, 9));
         assertThat(Spread.of(List.of(4.0, 2.0)).median()).isEqualTo(3);

@@ -1,0 +1,83 @@
+package io.balsa.benchmarks;
+
+import java.util.Locale;
+
+/** The comparisons of the {@link MainReport}, in its order. */
+enum Section {
+    FAILOVER(
+            "Failover",
+            """
+            The milliseconds without an acknowledged write after the leader is killed or paused (`stop`), with each system's
+            default and shortened timeouts ([method](README.md#failover)).""",
+            "--systems balsa,etcd,zookeeper --rounds 0 --fail-over 5",
+            "fail-over.csv",
+            "failover.svg"),
+    SMALL_VALUES(
+            "Small values",
+            """
+            Values have 256 bytes, and each system is used through its Java client. Balsa's client batches concurrent calls.
+            Gets are linearizable; ZooKeeper's are a `sync` and a read. "Delay" is ZooKeeper's `flushDelay` in milliseconds,
+            which trades one caller's latency for larger batches.""",
+            Section.JAVA_CLIENTS + " --workloads put,get --clients 256,16,1 --settle 35 --seconds 2 --rounds 3",
+            "runs.csv",
+            "puts.svg"),
+    CLOUD_DISKS(
+            "Cloud disks",
+            "The same values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
+            Section.JAVA_CLIENTS
+                    + " --flush-delay-ms 2 --workloads mix,put,get --clients 256,1 --settle 35 --seconds 2 --rounds 3",
+            "runs.csv",
+            ""),
+    PLAIN_HTTP(
+            "Plain HTTP",
+            "Each put is one request, and each caller has its own connection. etcd is used through its JSON gateway.",
+            "--together --systems balsa-wrk,etcd-wrk --workloads put --clients 256 --settle 20 --seconds 3 --rounds 3",
+            "runs.csv",
+            ""),
+    VALUE_SIZES(
+            "Value sizes",
+            "Callers overwrite 10,000 values of 16 KiB, which do not fit into Balsa's default write buffer.",
+            Section.JAVA_CLIENTS + " --workloads put-16k --clients 256 --settle 10 --seconds 5 --rounds 3",
+            "runs.csv",
+            ""),
+    KUBERNETES(
+            "Kubernetes-like load",
+            """
+            The [calls of kube-apiserver](README.md#kubernetes-like-workloads), through the same light gRPC client. The longest
+            operations are complete lists, which read 50 MB in 20 pages.""",
+            "--together --systems balsa-etcd-light,etcd-light --workloads kubernetes --clients 256 --settle 35 --seconds 12 --rounds 3",
+            "runs.csv",
+            ""),
+    LIFECYCLE(
+            "Start, burst and failover",
+            """
+            A new cluster serves a light load and a burst. Then its leader is killed, and the successor gets the same burst
+            ([method](README.md#lifecycle)). The servers are not warmed up.""",
+            "--systems balsa,etcd,zookeeper --workloads lifecycle --clients 256 --seconds 7 --light-seconds 10 --rounds 3",
+            "lifecycle.csv",
+            "lifecycle.svg");
+
+    private static final String JAVA_CLIENTS = "--together --systems balsa,etcd,zookeeper,zookeeper-delay-3";
+
+    final String title;
+    final String introduction;
+    /** The arguments of {@link Compare}. */
+    final String arguments;
+    /** The file of {@link Compare} that has the individual runs. */
+    final String runs;
+    /** The chart of {@link Compare} to show; empty for none. */
+    final String chart;
+
+    Section(String title, String introduction, String arguments, String runs, String chart) {
+        this.title = title;
+        this.introduction = introduction;
+        this.arguments = arguments + " --warm-up 1 --etcd-quota-bytes 8000000000";
+        this.runs = runs;
+        this.chart = chart;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
