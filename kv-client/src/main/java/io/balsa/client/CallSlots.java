@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallFuture;
 import io.balsa.client.internal.protocol.Operation;
 import java.time.Duration;
 import java.util.List;
@@ -10,11 +11,25 @@ import java.util.concurrent.TimeUnit;
 final class CallSlots implements AutoCloseable {
     private final int max;
     private final Semaphore free;
+
+    /** Limits the incomplete futures. A result that waits for the callback executor thus delays no blocking call. */
+    private final Semaphore futures;
+
     private volatile boolean closed;
 
     CallSlots(int max) {
         this.max = max;
+        this.futures = new Semaphore(max);
         this.free = new Semaphore(Math.min(max, Integer.MAX_VALUE / 2), true); // close() must not overflow it.
+    }
+
+    /** Counts {@code future} until it completes, or throws {@link NotAppliedException} if too many are incomplete. */
+    void count(CallFuture<?> future, Operation<?> operation) {
+        Runnable release = futures::release;
+        if (!futures.tryAcquire()) {
+            throw busy(operation);
+        }
+        future.beforeCompletion(release);
     }
 
     /** Takes a slot, or throws {@link NotAppliedException} if none is free. */

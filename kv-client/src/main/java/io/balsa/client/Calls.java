@@ -4,13 +4,13 @@ import io.balsa.client.internal.call.BatchingSender;
 import io.balsa.client.internal.call.CallFuture;
 import io.balsa.client.internal.call.ObservedCall;
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.call.RenewalSenders;
 import io.balsa.client.internal.call.Sender;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.LongPoll;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TokenTransport;
-import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.ClusterSurvey;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class Calls implements AutoCloseable {
     /**
      * How long after its deadline a blocking call stops waiting for the timer thread to report the timeout. An
-     * application callback could be blocking that thread.
+     * observer could be blocking that thread.
      */
     private static final long TIMER_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -52,7 +52,7 @@ final class Calls implements AutoCloseable {
     private final HttpTransport transport;
     private final TokenSource credentials;
     private final Sender sender;
-    private final Sender renewals;
+    private final RenewalSenders renewals;
     private final CallOptions defaults;
     private final TimerThread timer;
     /** Times deadlines, retries, batches and failover. It is {@link #timer}, except in tests. */
@@ -70,10 +70,8 @@ final class Calls implements AutoCloseable {
     private final Runnable releaseSlot;
     private volatile boolean closed;
 
-    /** Who receives a call's result. */
+    /** Who receives the result of an application's call. */
     private enum Receiver {
-        /** The client itself. The call does not count toward the in-flight limit. */
-        CLIENT,
         /** A blocked application thread, which also waits for capacity. */
         THREAD,
         /** The application's future, which completes on the callback executor. */
@@ -137,8 +135,10 @@ final class Calls implements AutoCloseable {
         this.releaseSlot = slots::release;
         this.timer = timer;
         this.clock = clock;
-        this.sender = sender(transport::open, batching, clock);
-        this.renewals = sender(transport::openUrgent, batching, clock);
+        this.sender = batching
+                ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
+                : Sender.unbatched(transport::open);
+        this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
         MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, timer);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
@@ -162,6 +162,7 @@ final class Calls implements AutoCloseable {
                 timer.restartIfDead();
                 leaderMonitor.resumeIfStalled();
                 discovery.refreshIfDue();
+                callbacks.dropObsolete();
             }
         });
     }
@@ -169,13 +170,6 @@ final class Calls implements AutoCloseable {
     private void clusterReplaced() {
         leases.clusterReplaced();
         watches.clusterReplaced();
-    }
-
-    private Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler schedule) {
-        return batching
-                ? new BatchingSender(opener, schedule, callbacks::inOneTask)
-                : (endpoint, operation, cluster) ->
-                        opener.open(endpoint, operation.request().get().expecting(cluster));
     }
 
     CallOptions options(CallOption... options) {
@@ -199,14 +193,7 @@ final class Calls implements AutoCloseable {
      * and must not block.
      */
     <T> CompletableFuture<T> startInternal(Call<T> call) {
-        BatchEntry batchEntry = call.operation().batchEntry();
-        if (batchEntry != null && batchEntry.queue() == BatchEntry.Queue.RENEWALS) {
-            return startInternal(call, renewals);
-        }
-        return startInternal(
-                call,
-                (endpoint, operation, cluster) ->
-                        transport.open(endpoint, operation.request().get().expecting(cluster)));
+        return startInternal(call, Sender.unbatched(transport::open));
     }
 
     /** Starts a background long-polling call on a dedicated connection. */
@@ -221,7 +208,7 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> startInternal(Call<T> call, Sender own) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, own, observed), observed, Receiver.CLIENT);
+        return begin(invocation(call, endpoints, own, observed), observed, null);
     }
 
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
@@ -264,7 +251,8 @@ final class Calls implements AutoCloseable {
 
     private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, Sender by, @Nullable ObservedCall observed) {
         Call<T> sent = observed == null ? call : call.with(observed.withObserverHeaders(call.operation()));
-        Sender reporting = observed == null ? by : observed.reporting(by);
+        Sender chosen = call.operation().isRenewal() ? renewals.forOneCall() : by;
+        Sender reporting = observed == null ? chosen : observed.reporting(chosen);
         return new Invocation<>(sent, targets, leaderSearch, reporting, credentials, clock);
     }
 
@@ -274,20 +262,24 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> run(
             Invocation<T> invocation, @Nullable ObservedCall observed, Call<T> call, Receiver receiver) {
+        CallFuture<T> delivered = receiver == Receiver.FUTURE ? new CallFuture<>() : null;
         try {
             checkLeases(call);
-            if (receiver == Receiver.THREAD) {
+            if (delivered == null) {
                 slots.await(call.operation(), call.options().deadline());
             } else {
                 slots.take(call.operation());
             }
             invocation.result().beforeCompletion(releaseSlot);
             checkLeases(call); // A lease may have been lost during the wait.
+            if (delivered != null) {
+                slots.count(delivered, call.operation());
+            }
         } catch (BalsaException rejected) {
             invocation.result().completeExceptionally(rejected);
             return reported(observed, invocation.result());
         }
-        return begin(invocation, observed, receiver);
+        return begin(invocation, observed, delivered);
     }
 
     /** Throws if a lease that the call needs is lost. */
@@ -308,23 +300,25 @@ final class Calls implements AutoCloseable {
         }
     }
 
+    /** Starts a call. {@code delivered} is the future to complete on the callback executor, or null for none. */
     private <T> CompletableFuture<T> begin(
-            Invocation<T> invocation, @Nullable ObservedCall observed, Receiver receiver) {
+            Invocation<T> invocation, @Nullable ObservedCall observed, @Nullable CallFuture<T> delivered) {
         CallFuture<T> result = invocation.result();
         CompletableFuture<T> visible;
         try {
             visible = reported(observed, result);
-            if (receiver == Receiver.FUTURE) {
-                visible = callbacks.deliver(visible);
+            if (delivered != null) {
+                callbacks.deliver(visible, delivered);
+                visible = delivered;
             }
-            invocation.deliversThrough(visible, receiver == Receiver.FUTURE);
+            invocation.deliversThrough(visible, delivered != null);
             var unused = visible.whenComplete((value, error) -> {
-                result.release(); // cancel() alone does not free the call's in-flight slot.
+                release(result, delivered);
                 inFlight.remove(invocation);
             });
             inFlight.add(invocation);
         } catch (RuntimeException | Error notStarted) {
-            result.release();
+            release(result, delivered);
             throw notStarted;
         }
         if (!closed) {
@@ -336,6 +330,13 @@ final class Calls implements AutoCloseable {
             invocation.end("closed", "the client is closed");
         }
         return visible;
+    }
+
+    private static void release(CallFuture<?> result, @Nullable CallFuture<?> delivered) {
+        result.release();
+        if (delivered != null) {
+            delivered.release();
+        }
     }
 
     private <T> T await(Call<T> call, Endpoints targets) {
@@ -405,7 +406,7 @@ final class Calls implements AutoCloseable {
         if (transport.isIoThread(Thread.currentThread())) {
             throw new IllegalStateException(name
                     + ": not applied: blocking calls are not allowed on the client's I/O thread. Use the asynchronous"
-                    + " method, or a callbackExecutor with dedicated threads.");
+                    + " method.");
         }
     }
 
@@ -417,6 +418,7 @@ final class Calls implements AutoCloseable {
 
     @Override
     public void close() {
+        watches.beginClose();
         slots.close();
         leases.close();
         callbacks.close();

@@ -230,7 +230,7 @@ public final class ClientBuilder {
 
     /**
      * Sets the size of the connection pool for each server. Further calls wait for a free connection. The default is
-     * 64.
+     * 64. Lease renewals have a second pool with the same limit.
      *
      * @param connections the maximum number of pooled connections
      * @return this builder
@@ -244,6 +244,7 @@ public final class ClientBuilder {
     /**
      * Limits the number of concurrent calls. Further asynchronous calls fail immediately with the code
      * {@code client_busy}. Blocking calls first wait for capacity until their deadline. The default is 10,000.
+     * A result that waits for the {@link #callbackExecutor} still counts against further asynchronous calls.
      *
      * @param calls the maximum number of calls in flight
      * @return this builder
@@ -283,8 +284,8 @@ public final class ClientBuilder {
      * Sets the executor that runs callbacks attached to futures. The default is a pool of four threads. Blocking
      * calls, retries and lease renewals do not use it. Futures of locks, watches and caches have their own threads.
      *
-     * <p>With {@code Runnable::run}, callbacks run on the I/O thread, which saves a thread switch per call. A callback
-     * that blocks then stalls the whole client, and blocking client methods throw {@link IllegalStateException}.
+     * <p>A dedicated thread calls the executor, so {@code execute} may block. With {@code Runnable::run}, callbacks run
+     * on that thread, one at a time. A callback that blocks then delays only other futures.
      *
      * <p>A future completes on another thread if the executor rejects it, has not run it a second after the call's
      * deadline, or the client is closed.

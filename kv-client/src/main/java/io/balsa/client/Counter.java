@@ -33,7 +33,7 @@ public final class Counter {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public long add(long by, CallOption... options) {
-        return client.commit(adding(by), options).number(0);
+        return client.commit(adding(by, options), options).number(0);
     }
 
     /**
@@ -44,7 +44,7 @@ public final class Counter {
      * @return a future that completes with the new value
      */
     public CompletableFuture<Long> addAsync(long by, CallOption... options) {
-        return Futures.map(client.commitAsync(adding(by), options), result -> result.number(0));
+        return Futures.map(client.commitAsync(adding(by, options), options), result -> result.number(0));
     }
 
     /**
@@ -68,7 +68,12 @@ public final class Counter {
         return Futures.map(client.getAsync(key, options), this::number);
     }
 
-    private Txn adding(long by) {
+    private Txn adding(long by, CallOption... options) {
+        if (client.calls.options(options).lifetime() != null) {
+            throw new IllegalArgumentException(
+                    "the ttl and lease options do not apply to add; for a counter that expires,"
+                            + " first call client.create(key, \"0\", option), whose lease every addition keeps");
+        }
         return Txn.when().then(Txn.increment(key, by));
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -58,5 +59,13 @@ public record KeyValue(Key key, ByteBuffer value, long version, long createRevis
     /** {@return the value decoded as UTF-8, with malformed bytes replaced by U+FFFD} */
     public String valueText() {
         return StandardCharsets.UTF_8.decode(value()).toString();
+    }
+
+    /** {@return a description with the start of the value, or with its size if it is not UTF-8} */
+    @Override
+    public String toString() {
+        String shown = Utf8.isValid(valueBytes()) ? OneLine.of(valueText()) : "<" + value.remaining() + " bytes>";
+        return "KeyValue[key=" + key + ", value=" + shown + ", version=" + version + ", createRevision="
+                + createRevision + ", modRevision=" + modRevision + ", lease=" + lease + "]";
     }
 }

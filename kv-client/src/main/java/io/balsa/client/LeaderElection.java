@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -207,8 +208,9 @@ public final class LeaderElection implements AutoCloseable {
         }
         boolean unusedFlag = Thread.interrupted(); // Clear an interrupt meant for the finished task.
         boolean wasShort = !shortTerm.isExpired();
+        boolean wasStopped = !won.isAlive();
         won.close();
-        if (failure != null) {
+        if (failure != null && !(wasStopped && isCausedByStop(failure))) {
             LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
             pause(); // Lets other candidates go first, and avoids flooding the log.
         } else if (wasShort && !isClosed()) {
@@ -219,6 +221,14 @@ public final class LeaderElection implements AutoCloseable {
             }
             pause();
         }
+    }
+
+    /** Returns whether a task has failed only because the end of its term has aborted one of its calls. */
+    private boolean isCausedByStop(Throwable failure) {
+        boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
+        Throwable cause = isWrapped ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
+        return RecipeFailures.code(cause).equals("interrupted")
+                || (lifecycle.isClosed() && RecipeFailures.isCausedByClose(cause));
     }
 
     private synchronized boolean isClosed() {

@@ -39,6 +39,7 @@ public interface Lease extends AutoCloseable {
     /**
      * Revokes the lease in the background, which deletes its keys. {@link BalsaClient#close} waits briefly for pending
      * revocations. If the servers are unreachable, the client retries for one TTL and then leaves the lease to expire.
+     * To wait for the revocation, first call {@link BalsaClient#endLease}.
      */
     @Override
     void close();

@@ -30,7 +30,10 @@ final class LeaseCalls {
         static Granted read(HttpTransport.Reply reply) throws IOException {
             NumberFields numbers = new NumberFields();
             Responses.object(reply, numbers);
-            return new Granted(numbers.need("lease"), Duration.ofMillis(numbers.need("ttlMillis")));
+            // The client counts from its request, so the reduced ttlMillis of a late response would count the delay
+            // twice.
+            long millis = numbers.orElse("grantedTtlMillis", numbers.need("ttlMillis"));
+            return new Granted(numbers.need("lease"), Duration.ofMillis(millis));
         }
     }
 

@@ -10,6 +10,7 @@ final class RecipeFailures {
             Set.of("deadline", "no_answer", "unreachable", "leader_changed", "tls_failed", "client_busy");
     private static final Set<String> ENTRY_LOST =
             Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten", "cluster_replaced");
+    private static final Set<String> AFTER_CLOSE = Set.of("closed", "lease_lost", "fence_lost");
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private RecipeFailures() {}
@@ -33,6 +34,11 @@ final class RecipeFailures {
      */
     static boolean isEntryLost(Throwable failure) {
         return ENTRY_LOST.contains(code(failure));
+    }
+
+    /** Returns whether closing the client, which also gives up its leases, explains a failure. */
+    static boolean isCausedByClose(Throwable failure) {
+        return AFTER_CLOSE.contains(code(failure));
     }
 
     static String code(Throwable failure) {

@@ -49,9 +49,9 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private final long id;
     private final Cluster grantor;
-    private final long quarterNanos;
+    private volatile long quarterNanos;
     /** How long the client trusts the lease after a renewal: two thirds of the TTL. */
-    private final long aliveNanos;
+    private volatile long aliveNanos;
 
     private final Leases leases;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
@@ -90,13 +90,24 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     RenewingLease(LeaseCalls.Granted granted, Cluster grantor, long grantedAtNanos, Leases leases) {
         this.grantor = grantor;
         this.id = granted.id();
-        this.quarterNanos = granted.ttl().toNanos() / 4;
-        this.aliveNanos = granted.ttl().toNanos() / 3 * 2;
+        setTtl(granted.ttl());
         this.leases = leases;
         this.renewedAtNanos = grantedAtNanos;
         this.renewAtNanos = grantedAtNanos + quarterNanos;
         this.repairAtNanos = grantedAtNanos;
         this.backoff = newBackoff();
+    }
+
+    private void setTtl(Duration ttl) {
+        quarterNanos = ttl.toNanos() / 4;
+        aliveNanos = ttl.toNanos() / 3 * 2;
+    }
+
+    /** Corrects the TTL of an adopted lease. Servers of release 0.4.0 report only a reduced one in a late response. */
+    private synchronized void raiseTtl(Duration reported) {
+        if (reported.toNanos() / 4 > quarterNanos && isAlive()) {
+            setTtl(reported);
+        }
     }
 
     private Backoff newBackoff() {
@@ -215,16 +226,17 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             long deadlineNanos = Math.min(left, CALL_NANOS_MAX);
             if (left > 0 && beginRenewal(sentAtNanos, deadlineNanos)) {
                 var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos))
-                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, failure));
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, granted, failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
         }
     }
 
-    private void renewalEnded(long sentAtNanos, @Nullable Throwable failure) {
+    private void renewalEnded(long sentAtNanos, LeaseCalls.Granted granted, @Nullable Throwable failure) {
         try {
             if (failure == null) {
+                raiseTtl(granted.ttl());
                 renewed(sentAtNanos);
             } else {
                 failed(failure);

@@ -4,6 +4,7 @@ import io.balsa.client.internal.support.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -14,9 +15,11 @@ final class RetryingListener implements WatchListener, AutoCloseable {
 
     private final Watched what;
     private final WatchListener listener;
+    private final BooleanSupplier isClientClosing;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    RetryingListener(Watched what, WatchListener listener) {
+    RetryingListener(Watched what, WatchListener listener, BooleanSupplier isClientClosing) {
+        this.isClientClosing = isClientClosing;
         this.what = what;
         this.listener = listener;
     }
@@ -54,8 +57,9 @@ final class RetryingListener implements WatchListener, AutoCloseable {
                 call.run();
                 return;
             } catch (Throwable failure) {
-                if (isClosed() && RecipeFailures.code(failure).equals("closed")) {
-                    return; // The client was closed while the listener was using it.
+                if (isClientClosing.getAsBoolean() && RecipeFailures.isCausedByClose(failure)) {
+                    close(); // Later events must not follow one that was skipped.
+                    return;
                 }
                 if (!RecipeFailures.isTransient(failure)) {
                     LOG.log(Level.WARNING, failure, () -> "the listener of the watch on " + what + " failed; retrying");

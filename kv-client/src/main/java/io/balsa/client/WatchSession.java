@@ -104,7 +104,7 @@ final class WatchSession implements Watch {
         this.clusterListener = listener instanceof ClusterListener remembering ? remembering : null;
         this.cluster = watches.endpoints.cluster();
         this.tlsListener = listener instanceof TlsListener reporting ? reporting : null;
-        this.listener = new RetryingListener(what, listener);
+        this.listener = new RetryingListener(what, listener, watches::isClosing);
         this.cursor = new WatchCursor(what, this.listener);
         this.watches = watches;
         this.ended = ended;

@@ -35,6 +35,7 @@ final class Watches implements AutoCloseable {
 
     private final Scheduler timer;
     private final Set<WatchSession> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean closing;
     private volatile boolean closed;
 
     /** A watch that receives no data for {@code idleTimeout} reconnects to another server. */
@@ -137,6 +138,15 @@ final class Watches implements AutoCloseable {
     /** Schedules a task, which may run application code, and returns an action that cancels it. */
     Runnable schedule(Duration time, Runnable task) {
         return timer.arm(time, () -> run(task));
+    }
+
+    /** Notes that the listeners' calls may now fail, although the watches stay open during the client's cleanup. */
+    void beginClose() {
+        closing = true;
+    }
+
+    boolean isClosing() {
+        return closing;
     }
 
     @Override

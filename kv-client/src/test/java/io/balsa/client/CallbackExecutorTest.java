@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.client.FakeServer.Response;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which thread runs what callers attach to futures. */
 @Timeout(60)
@@ -47,7 +50,7 @@ final class CallbackExecutorTest {
             assertThat(threadOf(client)).startsWith("balsa-client-");
         }
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
-            assertThat(threadOf(client)).startsWith("balsa-client-io-");
+            assertThat(threadOf(client)).startsWith("balsa-client-callbacks-");
         }
     }
 
@@ -68,11 +71,15 @@ final class CallbackExecutorTest {
     @Test
     void blockingCallOnTheEventLoopIsRejectedWithoutSending() throws Exception {
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
-            Throwable refused = onAnswer(client, () -> catchThrowable(() -> client.put("second", "v")));
+            var onIoThread = client.calls
+                    .startInternal(KeyCalls.get(Key.of("first"), client.calls.options()))
+                    .thenApply(found -> catchThrowable(() -> client.put("second", "v")));
+            attached.release();
+            Throwable refused = onIoThread.get();
             assertThat(refused)
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("put second: not applied")
-                    .hasMessageContaining("callbackExecutor");
+                    .hasMessageContaining("I/O thread");
             assertThat(server.requests()).hasSize(1);
             CompletableFuture<PutResult> next = onAnswer(client, () -> client.putAsync("third", "v"));
             assertThat(next.get(5, TimeUnit.SECONDS).modRevision()).isEqualTo(57);
@@ -121,6 +128,66 @@ final class CallbackExecutorTest {
         rejecting.shutdown();
         try (BalsaClient client = builder().callbackExecutor(rejecting).build()) {
             assertThat(threadOf(client)).matches("balsa-client-[0-9]+");
+        }
+    }
+
+    @Test
+    void directCallbackCanMakeABlockingCall() throws Exception {
+        try (BalsaClient client =
+                builder().inFlightMax(1).callbackExecutor(Runnable::run).build()) {
+            assertThat(onAnswer(client, () -> client.put("second", "v")).modRevision())
+                    .isEqualTo(57);
+        }
+    }
+
+    @Test
+    void blockedExecuteDelaysOnlyFuturesAndRetainsNoDeliveredResult() throws Exception {
+        ManualClock clock = new ManualClock();
+        Semaphore capacity = new Semaphore(0);
+        try (BalsaClient client = clock.client(server.url())
+                .deadline(Duration.ofSeconds(30))
+                .callbackExecutor(task -> capacity.acquireUninterruptibly())
+                .build()) {
+            var result = client.putAsync("a", "v").thenApply(WeakReference::new);
+            Await.until(capacity::hasQueuedThreads);
+            assertThat(client.put("b", "v").modRevision()).isEqualTo(57);
+            assertThat(result).isNotDone();
+
+            clock.advance(Duration.ofMinutes(1));
+            WeakReference<PutResult> delivered = result.get();
+            Await.until(() -> {
+                System.gc();
+                return delivered.get() == null;
+            });
+        } finally {
+            capacity.release();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delivered", "cancelled", "overdue"})
+    void undeliveredResultCountsAgainstTheLimitUntilItsFutureCompletes(String end) throws Exception {
+        ManualClock clock = new ManualClock();
+        BlockingQueue<Runnable> queued = new LinkedBlockingQueue<>();
+        try (BalsaClient client = clock.client(server.url())
+                .inFlightMax(1)
+                .callbackExecutor(queued::add)
+                .build()) {
+            CompletableFuture<PutResult> future = client.putAsync("a", "v");
+            Runnable delivery = queued.take();
+            assertThat(client.putAsync("b", "v"))
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withMessageContaining("inFlightMax");
+
+            var next =
+                    future.handle((result, failure) -> client.putAsync("c", "v").isCompletedExceptionally());
+            switch (end) {
+                case "delivered" -> delivery.run();
+                case "cancelled" -> future.cancel(false);
+                default -> clock.advance(Duration.ofMinutes(1));
+            }
+            assertThat(next.get()).as("a call from the callback is rejected").isFalse();
         }
     }
 

@@ -267,12 +267,11 @@ final class DeadlineTest {
     void waitingCallEndsInTimeEvenWhenACallbackBlocksTheTimer() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.builder()
-                        .endpoints(FakeServer.url(hole))
-                        .callbackExecutor(Runnable::run)
-                        .build()) {
+                BalsaClient client =
+                        BalsaClient.builder().endpoints(FakeServer.url(hole)).build()) {
+
             CountDownLatch blocked = new CountDownLatch(1);
-            var unused = client.putAsync("a", "v", CallOption.deadline(SECOND)).whenComplete((value, error) -> {
+            client.calls.leases().schedule(Duration.ZERO, () -> {
                 blocked.countDown();
                 awaitQuietly(release);
             });

@@ -196,7 +196,7 @@ final class HostProcessIsolationTest {
     }
 
     @Test
-    void clientCanBeClosedFromAnEventLoopCallback() throws Exception {
+    void clientCanBeClosedFromADirectCallback() throws Exception {
         try (FakeServer server = new FakeServer(request -> Response.written(57))) {
             BalsaClient client = BalsaClient.builder()
                     .endpoints(server.url())

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work ends before leadership does, and a candidate that has led stands again. */
@@ -178,5 +179,40 @@ final class LeaderElectionTest {
         Await.until(() -> locks.queue().isEmpty());
         Await.gracePeriod();
         assertThat(locks.queue()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "election,put,0",
+        "election,bug,1",
+        "client,put,0",
+        "client,fenced,0",
+        "client,async,0",
+        "client,lease,0",
+        "client,bug,1"
+    })
+    void closeLogsOnlyFailuresThatItHasNotCaused(String closed, String lastStep, int logged) throws Exception {
+        try (Warnings warnings = new Warnings(LeaderElection.class)) {
+            LeaderElection election = lock.elect(held -> {
+                events.add("leads");
+                Await.until(Thread.currentThread()::isInterrupted);
+                switch (lastStep) {
+                    case "put" -> client.put("k", "v");
+                    case "fenced" -> client.put("k", "v", CallOption.fence(held));
+                    case "async" ->
+                        client.putAsync("k", "v", CallOption.fence(held)).join();
+                    case "lease" -> client.lease(Duration.ofMinutes(1));
+                    default -> throw new IllegalStateException("a bug in the task");
+                }
+                events.add("the last step succeeded");
+            });
+            assertThat(next()).isEqualTo("leads");
+            if (closed.equals("client")) {
+                client.close();
+            }
+            election.close();
+            assertThat(events).isEmpty();
+            assertThat(warnings.containing("")).isEqualTo(logged);
+        }
     }
 }

@@ -367,6 +367,9 @@ final class LeaseTest {
         assertThatThrownBy(() -> client.commit(when().then(put("k", "v")), CallOption.ttl(TTL)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Txn.put(key, value, lease)");
+        assertThatThrownBy(() -> client.counter("n").add(1, CallOption.ttl(TTL)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("client.create");
     }
 
     private static Response good(Request request) {

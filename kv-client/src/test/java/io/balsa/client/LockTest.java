@@ -214,12 +214,11 @@ final class LockTest {
             attached.await();
             return locks.respond(request);
         });
-        try (BalsaClient direct = BalsaClient.builder()
-                .endpoints(server.url())
-                .callbackExecutor(Runnable::run)
-                .build()) {
+        try (BalsaClient direct = BalsaClient.connect(server.url())) {
             DistributedLock job = direct.lock("job");
-            CompletableFuture<Held> held = job.holderAsync().thenApply(nobody -> job.acquire(LONG));
+            CompletableFuture<Held> held = direct.calls
+                    .startInternal(KeyCalls.get(Key.of("k"), direct.calls.options()))
+                    .handle((found, failure) -> job.acquire(LONG));
             attached.countDown();
             assertThatThrownBy(held::join).hasCauseInstanceOf(IllegalStateException.class);
         }

@@ -80,6 +80,12 @@ final class ObserverTest extends BatchFixture {
         return events.poll(30, TimeUnit.SECONDS);
     }
 
+    /** Skips the events of the connections that renewals open. */
+    private String nextLoss() throws InterruptedException {
+        String event = next();
+        return event.contains("connected ") ? nextLoss() : event;
+    }
+
     private List<String> heard() {
         List<String> heard = List.copyOf(events);
         events.clear();
@@ -181,12 +187,12 @@ final class ObserverTest extends BatchFixture {
         job.acquire(Duration.ofSeconds(10));
         heard();
         locks.revoke(locks.queue().get(0));
-        assertThat(next()).isEqualTo("lost LOCK job");
+        assertThat(nextLoss()).isEqualTo("lost LOCK job");
         LeaderElection election = job.elect(held -> Thread.currentThread().join());
         opened.add(0, election);
         Await.until(election::isLeader);
         locks.revoke(locks.queue().get(0));
-        assertThat(next()).isEqualTo("lost LEADERSHIP job");
+        assertThat(nextLoss()).isEqualTo("lost LEADERSHIP job");
         Await.until(election::isLeader);
         client.close(); // What it takes along is not lost: somebody wanted that.
         assertThat(heard()).noneMatch(event -> event.startsWith("lost"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -72,5 +73,16 @@ final class TestFactoriesTest {
         assertThat(cached.await(57, Duration.ZERO)).isTrue();
         cached.close();
         assertThat(cached.await(58, Duration.ofMinutes(1))).isFalse();
+    }
+
+    @Test
+    void keyValueDescribesItsValue() {
+        assertThat(KeyValue.of("k", "£10", 7))
+                .hasToString("KeyValue[key=k, value=£10, version=1, createRevision=7, modRevision=7, lease=0]");
+        assertThat(KeyValue.of("k", "x".repeat(1_000), 7).toString())
+                .contains("x…")
+                .hasSizeLessThan(300);
+        assertThat(new KeyValue(Key.of("k"), ByteBuffer.wrap(new byte[] {-1, 0}), 1, 7, 7).toString())
+                .contains("value=<2 bytes>");
     }
 }

@@ -315,10 +315,11 @@ final class WatchTest {
         BalsaClient client = opened(BalsaClient.builder()
                 .endpoints(server.url())
                 .deadline(Duration.ofHours(1))
-                .callbackExecutor(Runnable::run)
                 .build());
         RecordingListener onTimer = new RecordingListener();
-        CompletableFuture<Watch> first = client.getAsync("k").thenApply(found -> client.watch(Watched.key("a"), heard));
+        CompletableFuture<Watch> first = client.calls
+                .startInternal(KeyCalls.get(Key.of("k"), client.calls.options()))
+                .thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
         client.calls.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
         attached.countDown();
@@ -336,6 +337,37 @@ final class WatchTest {
             plain.reset(57);
             typed.reset(57);
             assertThat(warnings.containing("missed changes after revision 57")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void listenerWhoseCallFailsDuringTheClientsCleanupLogsNothing() throws Exception {
+        FakeServer server =
+                opened(new FakeServer(request -> Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n")));
+        BalsaClient client = opened(BalsaClient.connect(server.url()));
+        Lifecycle lifecycle = client.calls.leases().lifecycle();
+        CountDownLatch listening = new CountDownLatch(1);
+        client.calls
+                .watches()
+                .open(
+                        Watched.key("a"),
+                        new WatchListener() {
+                            @Override
+                            public void changed(Changes changes) {}
+
+                            @Override
+                            public void progress(long revision) {
+                                listening.countDown();
+                                Await.until(lifecycle::isClosed);
+                                client.lease(Duration.ofMinutes(1));
+                            }
+                        },
+                        () -> {});
+        listening.await();
+        try (Warnings warnings = new Warnings(BalsaClient.class)) {
+            lifecycle.track(CompletableFuture.runAsync(Await::gracePeriod));
+            client.close();
+            assertThat(warnings.containing("failed")).isZero();
         }
     }
 

@@ -19,18 +19,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -59,12 +65,23 @@ final class BlockingMethodsTest {
     private static long lease;
 
     private final CallCount calls = new CallCount();
+    private final Semaphore blocker = new Semaphore(0);
 
     enum Disturbance {
         INTERRUPT,
         WAIT_THROWS,
+        /** The caller is a worker of the common pool. JDK 17 would run its queued tasks only with three processors. */
+        QUEUED_TASKS,
         BUSY_EXECUTOR,
+        BLOCKING_EXECUTOR,
+        REJECTING_EXECUTOR,
+        DIRECT_EXECUTOR,
         CLOSE
+    }
+
+    @AfterEach
+    void unblock() {
+        blocker.release();
     }
 
     @BeforeAll
@@ -116,10 +133,15 @@ final class BlockingMethodsTest {
         Set<Long> leasesBefore = leases();
         try (TcpProxy proxy = new TcpProxy(0, server.port);
                 BalsaClient client = client(proxy, disturbance)) {
+            if (disturbance.name().matches("(BLOCKING|REJECTING|DIRECT)_EXECUTOR")) {
+                blockADelivery(client, proxy, disturbance);
+            }
             BlockingMethods methods = new BlockingMethods(client, peer, url(proxy), name, lease);
             Callable<String> call = methods.prepare(method);
             proxy.cut(TcpProxy.Direction.BACK);
-            Running running = Running.untilItWaits(thread, call);
+            Running running = disturbance == Disturbance.QUEUED_TASKS
+                    ? Running.untilItWaits(ForkJoinPool.commonPool(), () -> withQueuedTasks(call))
+                    : Running.untilItWaits(thread, call);
             boolean sendsRequest = !BlockingMethods.nameOf(method).matches(".*close|CachedPrefix.await");
             soon().until(() ->
                     !sendsRequest || proxy.heldBack() > 0 || running.result().isDone());
@@ -157,7 +179,7 @@ final class BlockingMethodsTest {
             // Some waits do not ask the pool for another thread.
             case WAIT_THROWS ->
                 isCache || method.matches("(Semaphore|Barrier).*") ? Caller.OK : "RejectedExecutionException";
-            case BUSY_EXECUTOR -> ANSWERED;
+            case QUEUED_TASKS, BUSY_EXECUTOR, BLOCKING_EXECUTOR, REJECTING_EXECUTOR, DIRECT_EXECUTOR -> ANSWERED;
         };
     }
 
@@ -181,11 +203,48 @@ final class BlockingMethodsTest {
                 .discovery(false)
                 .token(token)
                 .observer(calls);
+        Executor executor = switch (disturbance) {
+            case BUSY_EXECUTOR -> neverRun -> {};
+            case BLOCKING_EXECUTOR -> neverRun -> blocker.acquireUninterruptibly();
+            case REJECTING_EXECUTOR ->
+                neverRun -> {
+                    throw new RejectedExecutionException();
+                };
+            case DIRECT_EXECUTOR -> Runnable::run;
+            default -> null;
+        };
         // The long deadline keeps the client from delivering a result itself that the executor has not run.
-        return (disturbance == Disturbance.BUSY_EXECUTOR
-                        ? builder.deadline(Caller.LONG_TTL).callbackExecutor(neverRun -> {})
-                        : builder)
-                .build();
+        return (executor == null ? builder : builder.deadline(Caller.LONG_TTL).callbackExecutor(executor)).build();
+    }
+
+    /** Blocks the thread that delivers a result, in the executor or in a callback. */
+    private void blockADelivery(BalsaClient client, TcpProxy proxy, Disturbance disturbance) {
+        proxy.cut(TcpProxy.Direction.BACK);
+        CompletableFuture<?> call = client.getAsync("sample");
+        if (disturbance != Disturbance.BLOCKING_EXECUTOR) {
+            var unused = call.thenRun(blocker::acquireUninterruptibly);
+        }
+        proxy.heal();
+        soon().until(blocker::hasQueuedThreads);
+    }
+
+    private static String withQueuedTasks(Callable<String> call) throws Exception {
+        Thread caller = Thread.currentThread();
+        AtomicBoolean nested = new AtomicBoolean();
+        CountDownLatch returned = new CountDownLatch(1);
+        // Each other worker can steal only one task, so some remain in the caller's queue.
+        for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism() + 8; i++) {
+            var unused = CompletableFuture.runAsync(
+                    new FutureTask<>(() -> Thread.currentThread().equals(caller)
+                            ? nested.getAndSet(true)
+                            : returned.await(1, TimeUnit.HOURS)));
+        }
+        try {
+            String result = call.call();
+            return nested.get() ? "ran another task" : result;
+        } finally {
+            returned.countDown();
+        }
     }
 
     private static String url(TcpProxy proxy) {

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Drives Balsa through the asynchronous calls of one Java client, with callbacks on its event loop. */
+/** Drives Balsa through the asynchronous calls of one Java client, with callbacks on one thread. */
 final class BalsaDriver implements Driver, Reader {
     private static final CallOption LEASE = CallOption.consistency(Consistency.LEASE);
     private static final CallOption STALE = CallOption.consistency(Consistency.STALE);
@@ -31,7 +31,7 @@ final class BalsaDriver implements Driver, Reader {
     private final Values values;
     private final AtomicLong hotRevision = new AtomicLong();
 
-    /** Creates the client. Callbacks only start the next operation and never block, so its event loop may run them. */
+    /** Creates the client. Callbacks only start the next operation and never block, so they need no thread pool. */
     BalsaDriver(ClientBuilder routed, Duration deadline, Values values) {
         this.client = routed.deadline(deadline).callbackExecutor(Runnable::run).build();
         this.values = values;

@@ -35,7 +35,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
     private volatile boolean hasUnknown;
 
     Traffic(ClientOptions options, ScratchKeyspace keyspace, Workload workload, int valueBytes, int clients) {
-        // Starting the next operation does not block, so it can run on the thread that received the response.
+        // Starting the next operation does not block, so it needs no thread pool.
         this.client = options.builder()
                 .callbackExecutor(Runnable::run)
                 .inFlightMax(Math.max(10_000, 4 * clients))

@@ -36,4 +36,10 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         release();
         return super.completeExceptionally(failure);
     }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        release();
+        return super.cancel(mayInterruptIfRunning);
+    }
 }

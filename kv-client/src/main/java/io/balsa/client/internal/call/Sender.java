@@ -12,4 +12,10 @@ public interface Sender {
 
     /** Stops sending queued operations. */
     default void stop() {}
+
+    /** Returns a sender that gives each operation its own request. */
+    static Sender unbatched(BatchingSender.Opener transport) {
+        return (endpoint, operation, cluster) ->
+                transport.open(endpoint, operation.request().get().expecting(cluster));
+    }
 }

@@ -55,11 +55,7 @@ final class ConnectionPool {
     /** Queues an exchange. Throws {@link RejectedExecutionException} if the event loop has shut down. */
     void enter(NettyExchange exchange) {
         loop.execute(() -> {
-            if (exchange.isUrgent) {
-                waiting.addFirst(exchange);
-            } else {
-                waiting.add(exchange);
-            }
+            waiting.add(exchange);
             serve();
         });
     }

@@ -15,7 +15,7 @@ public interface HttpTransport extends AutoCloseable {
     /** Creates an exchange without starting it. Its response arrives on the I/O thread, which must not block. */
     Exchange open(Endpoint endpoint, Request request);
 
-    /** Creates an exchange that goes to the front of the queue for a connection. */
+    /** Creates an exchange that shares neither connections nor an I/O thread with ordinary ones. */
     default Exchange openUrgent(Endpoint endpoint, Request request) {
         return open(endpoint, request);
     }

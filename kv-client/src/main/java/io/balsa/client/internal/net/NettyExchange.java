@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyExchange implements HttpTransport.Exchange {
     final HttpTransport.Request request;
-    final boolean isUrgent;
     private final NettyTransport transport;
     private final ConnectionPool connections;
     private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
@@ -23,9 +22,7 @@ final class NettyExchange implements HttpTransport.Exchange {
     private boolean maybeSent;
     private @Nullable String abortReason;
 
-    NettyExchange(
-            NettyTransport transport, ConnectionPool connections, HttpTransport.Request request, boolean isUrgent) {
-        this.isUrgent = isUrgent;
+    NettyExchange(NettyTransport transport, ConnectionPool connections, HttpTransport.Request request) {
         this.transport = transport;
         this.connections = connections;
         this.request = request;

@@ -4,6 +4,7 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements {@link HttpTransport} on one Netty event loop. It neither retries nor logs: each error is reported
- * to the affected exchange.
+ * Implements {@link HttpTransport} on two Netty event loops, one of them for urgent exchanges. It neither retries nor
+ * logs: each error is reported to the affected exchange.
  */
 public final class NettyTransport implements HttpTransport {
 
@@ -23,14 +24,14 @@ public final class NettyTransport implements HttpTransport {
     private final int connectionsPerEndpointMax;
     private final HostResolver names;
     private final ConnectionListener observers;
-    private final Map<Endpoint, ConnectionPool> byEndpoint = new ConcurrentHashMap<>();
     private final Set<NettyExchange> running = ConcurrentHashMap.newKeySet();
-    private final EventLoop loop;
+    private final Lane main;
+    private final Lane urgent;
     private volatile boolean closed;
     private volatile HttpTransport.ResponseListener listener = (endpoint, term, isSlow) -> {};
 
     /**
-     * Creates a transport and its event loop.
+     * Creates a transport and its event loops, whose threads start on first use.
      *
      * @param name the prefix of the thread names
      */
@@ -46,19 +47,21 @@ public final class NettyTransport implements HttpTransport {
         this.connectTimeout = connectTimeout;
         this.connectionsPerEndpointMax = connectionsPerEndpointMax;
         this.names = new HostResolver(resolver, new DaemonThreads(name + "-names").newPool());
-        this.loop = newLoop(new DaemonThreads(name + "-io"));
+        List<EventLoop> loops = newLoops(new DaemonThreads(name + "-io"));
+        this.main = new Lane(loops.get(0));
+        this.urgent = new Lane(loops.get(1));
     }
 
     /**
      * Initializes Netty on a temporary thread. On the caller's, it would leave a thread-local value and keep stack
      * traces in static fields, both of which retain the application's class loader.
      */
-    private static EventLoop newLoop(DaemonThreads threads) {
-        CompletableFuture<EventLoop> created = CompletableFuture.supplyAsync(
+    private static List<EventLoop> newLoops(DaemonThreads threads) {
+        CompletableFuture<List<EventLoop>> created = CompletableFuture.supplyAsync(
                 () -> {
                     Connection.loadClasses();
                     // No event loop group: it reports its termination on a non-daemon thread, which delays JVM exit.
-                    return new ClosingEventLoop(threads);
+                    return List.of(new ClosingEventLoop(threads), new ClosingEventLoop(threads.named("urgent")));
                 },
                 task -> threads.named("start").newThread(task).start());
         return FutureWaits.join(created);
@@ -66,17 +69,17 @@ public final class NettyTransport implements HttpTransport {
 
     @Override
     public boolean isIoThread(Thread thread) {
-        return loop.inEventLoop(thread);
+        return main.loop.inEventLoop(thread) || urgent.loop.inEventLoop(thread);
     }
 
     @Override
     public Exchange open(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, connections(endpoint), request, false);
+        return new NettyExchange(this, main.connections(endpoint), request);
     }
 
     @Override
     public Exchange openUrgent(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, connections(endpoint), request, true);
+        return new NettyExchange(this, urgent.connections(endpoint), request);
     }
 
     @Override
@@ -86,21 +89,31 @@ public final class NettyTransport implements HttpTransport {
 
     @Override
     public Stream stream(Endpoint endpoint, Request request) {
-        NettyStream stream =
-                new NettyStream(request.with(Map.of(Connection.FORWARD, "true")), loop, connections(endpoint));
+        NettyStream stream = new NettyStream(
+                request.with(Map.of(Connection.FORWARD, "true")), main.loop, main.connections(endpoint));
         stream.start();
         return stream;
     }
 
-    private ConnectionPool connections(Endpoint endpoint) {
-        return byEndpoint.computeIfAbsent(
-                endpoint,
-                e -> new ConnectionPool(
-                        new Connector(e, loop, names, tls, connectTimeout, observers),
-                        loop,
-                        connectionsPerEndpointMax,
-                        headers -> listener.responded(
-                                e, Connection.number(headers.get("Raft-Term")), headers.contains("Raft-Slow"))));
+    /** An event loop with its connection pools. */
+    private final class Lane {
+        private final EventLoop loop;
+        private final Map<Endpoint, ConnectionPool> byEndpoint = new ConcurrentHashMap<>();
+
+        Lane(EventLoop loop) {
+            this.loop = loop;
+        }
+
+        ConnectionPool connections(Endpoint endpoint) {
+            return byEndpoint.computeIfAbsent(
+                    endpoint,
+                    e -> new ConnectionPool(
+                            new Connector(e, loop, names, tls, connectTimeout, observers),
+                            loop,
+                            connectionsPerEndpointMax,
+                            headers -> listener.responded(
+                                    e, Connection.number(headers.get("Raft-Term")), headers.contains("Raft-Slow"))));
+        }
     }
 
     /** Tracks an exchange so that closing the transport fails it. Returns false if the transport is already closed. */
@@ -117,11 +130,13 @@ public final class NettyTransport implements HttpTransport {
     public void close() {
         closed = true;
         running.forEach(NettyExchange::abort);
-        var unused = loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        var unused = main.loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        var unusedToo = urgent.loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         try {
             // Waiting on the event loop for its own termination would deadlock.
-            if (!loop.inEventLoop()) {
-                loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            if (!isIoThread(Thread.currentThread())) {
+                main.loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+                urgent.loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

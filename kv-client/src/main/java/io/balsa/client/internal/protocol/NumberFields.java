@@ -27,7 +27,7 @@ public final class NumberFields implements Responses.FieldReader {
         return number;
     }
 
-    long orElse(String name, long absent) {
+    public long orElse(String name, long absent) {
         return byName.getOrDefault(name, absent);
     }
 }

@@ -50,7 +50,7 @@ public final class Cluster implements ExpectedCluster {
             return null;
         }
         if (uuid.isEmpty() && endpoints.isConfigured(server)) {
-            uuid = actualUuid;
+            learn(actualUuid);
         }
         if (uuid.isEmpty() || uuid.equals(actualUuid)) {
             if (hasLeader && !hasServed) {
@@ -62,5 +62,11 @@ public final class Cluster implements ExpectedCluster {
             endpoints.metOtherCluster();
         }
         return "the server belongs to cluster " + OneLine.of(actualUuid) + ", not to " + uuid;
+    }
+
+    private synchronized void learn(String actualUuid) {
+        if (uuid.isEmpty()) {
+            uuid = actualUuid;
+        }
     }
 }
