@@ -58,7 +58,11 @@ public final class TestCluster implements AutoCloseable {
     /** The running servers by ID. */
     private final Map<String, BalsaNode> running = new ConcurrentHashMap<>();
 
+    /** The cluster's own client, which tests cannot close. */
+    private final BalsaClient monitor;
+
     private @Nullable BalsaClient client;
+    private boolean closed;
 
     private TestCluster(int nodes, boolean etcd, Duration electionTimeout) throws IOException {
         // A single server has no election to lose, so a long timeout would only delay its restarts.
@@ -80,6 +84,7 @@ public final class TestCluster implements AutoCloseable {
                 }
             }
         }
+        monitor = BalsaClient.builder().endpoints(urls()).discovery(false).build();
     }
 
     /**
@@ -204,14 +209,24 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Returns a shared client for all servers. Its deadline is 30 seconds, or ten election timeouts if that is longer.
+     * If a test has closed it, this method returns a new one.
      *
      * @return the client, which is closed with the cluster
      */
     public synchronized BalsaClient client() {
-        if (client == null) {
+        if (client == null || (!closed && isClosed(client))) {
             client = BalsaClient.builder().endpoints(urls()).deadline(waitMax).build();
         }
         return client;
+    }
+
+    /** Only a closed client fails a call immediately with that code. The unused port keeps the call from the servers. */
+    private boolean isClosed(BalsaClient shared) {
+        CompletableFuture<ServerStatus> probe = shared.statusAsync("http://127.0.0.1:" + nowherePorts.get("n1"));
+        probe.cancel(false);
+        return probe.handle((status, failure) ->
+                        failure instanceof BalsaException known && known.code().equals("closed"))
+                .getNow(false);
     }
 
     /**
@@ -239,7 +254,7 @@ public final class TestCluster implements AutoCloseable {
     /** Returns {@code node} if that server reports that it is the leader, or null if not or if the request fails. */
     private @Nullable String leaderBy(String node) {
         try {
-            ServerStatus status = client().status(url(node), CallOption.deadline(ANSWER_MAX));
+            ServerStatus status = monitor.status(url(node), CallOption.deadline(ANSWER_MAX));
             return status.role().equals("leader") ? node : null;
         } catch (BalsaException silent) {
             return null;
@@ -393,6 +408,8 @@ public final class TestCluster implements AutoCloseable {
     /** Stops all servers and deletes their data. */
     @Override
     public synchronized void close() {
+        closed = true;
+        monitor.close();
         if (client != null) {
             client.close();
         }

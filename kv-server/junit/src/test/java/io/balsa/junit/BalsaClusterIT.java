@@ -85,4 +85,14 @@ final class BalsaClusterIT {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("100 to 60,000 ms");
     }
+
+    @Test
+    void closedClientIsReplaced(TestCluster cluster) {
+        try (BalsaClient client = cluster.client()) {
+            client.put("closed", "x", CallOption.exactlyOnce());
+            assertThat(cluster.client()).isSameAs(client);
+        }
+        cluster.heal();
+        assertThat(value(cluster.client(), "closed")).isEqualTo("x");
+    }
 }
