@@ -8,15 +8,20 @@ import io.balsa.telemetry.ClientTracing;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /**
  * Creates a {@link BalsaClient} bean from {@link BalsaProperties}, unless the application defines one. The client
@@ -34,6 +39,12 @@ import org.springframework.context.annotation.Import;
 public class BalsaAutoConfiguration {
     /** Creates the configuration. Spring Boot calls this constructor. */
     public BalsaAutoConfiguration() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor balsaBlankProperties(Environment environment) {
+        return parent -> new BlankProperties(parent, new PropertySourcesPlaceholdersResolver(environment));
+    }
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean

@@ -26,8 +26,8 @@ record ClientSettings(
 
     void applyTo(ClientBuilder builder) {
         builder.deadline(properties.deadline()).consistency(properties.consistency());
-        if (properties.token() != null) {
-            builder.token(properties.token());
+        if (properties.token() != null && !properties.token().isBlank()) {
+            builder.token(properties.token().strip());
         }
         if (properties.tokenFile() != null) {
             builder.tokenFile(properties.tokenFile());

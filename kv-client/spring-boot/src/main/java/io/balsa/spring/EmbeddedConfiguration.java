@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -65,7 +65,8 @@ class EmbeddedConfiguration {
     /** Replaces Spring Boot's bean. The node is looked up lazily, because starting it can publish an event to this bean. */
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
-    @ConditionalOnBooleanProperty(name = "balsa.readiness.include-node", matchIfMissing = true)
+    @ConditionalOnExpression(
+            "'${balsa.readiness.include-node:}'.trim() matches '(?i)(true)?'") // Absent, blank or true.
     ApplicationAvailabilityBean applicationAvailability(ObjectProvider<BalsaNode> node) {
         return new NodeAvailability(() -> node.getObject().isReady());
     }

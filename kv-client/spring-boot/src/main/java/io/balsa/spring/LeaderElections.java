@@ -286,7 +286,9 @@ public final class LeaderElections implements SmartLifecycle {
     /** Returns the text that identifies this instance to other clients. */
     String value() {
         String value = properties.value() != null ? properties.value() : environment.getProperty("balsa.embedded.id");
-        return value != null ? value : ManagementFactory.getRuntimeMXBean().getName();
+        return value != null && !value.isBlank()
+                ? value
+                : ManagementFactory.getRuntimeMXBean().getName();
     }
 
     @Override

@@ -22,6 +22,8 @@ import java.lang.annotation.Target;
  * <p>If leadership is lost, the method's thread is interrupted and its open transactions roll back. On shutdown, the
  * instance resigns only after the method has ended. {@link LeaderContext} provides the fencing token.
  *
+ * <p>The text attributes may also contain {@code #{...}} expressions, which are evaluated when the bean is created.
+ *
  * <p>The method must return {@code void}, and must not be private, static or final, because a proxy intercepts it.
  * Otherwise, the application fails to start. As with other Spring annotations, a call through {@code this} is not
  * intercepted. For code that is not scheduled, use {@link LeaderElections#runIfLeader}.

@@ -21,7 +21,9 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
@@ -42,6 +44,9 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private final Map<Object, Map<Method, Job>> jobsByTarget = Collections.synchronizedMap(new IdentityHashMap<>());
     /** The proxies that were injected into a circular reference before their beans were initialized, by target. */
     private final Map<Object, Object> earlyProxies = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    /** The evaluated election names, because an expression cannot refer to beans during shutdown. */
+    private final Map<String, String> electionsByText = new ConcurrentHashMap<>();
 
     /** Looked up when the first annotated bean is processed, because a lookup during shutdown could fail. */
     private volatile @Nullable JobRegistry registry;
@@ -122,6 +127,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         Map<Method, Job> jobs = new HashMap<>();
         methods(bean).forEach((method, annotation) -> {
             String election = election(annotation);
+            electionsByText.put(annotation.value(), election);
             String defaultName = beanName + "." + method.getName();
             String name = annotation.name().isEmpty() ? defaultName : resolve(annotation.name());
             found.elections().declare(election);
@@ -144,13 +150,23 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
 
     private Duration timeout(LeaderOnly annotation) {
         String text = resolve(annotation.timeout());
-        Duration timeout = text.isEmpty() ? registry().properties().timeout() : DurationStyle.detectAndParse(text);
+        Duration timeout = text.isBlank() ? registry().properties().timeout() : DurationStyle.detectAndParse(text);
         Assert.state(!timeout.isNegative(), "The timeout of a @LeaderOnly method must not be negative");
         return timeout;
     }
 
     private String resolve(String text) {
-        return context.getEnvironment().resolveRequiredPlaceholders(text);
+        // The bean factory's own resolver may ignore an unresolved placeholder.
+        String expression = context.getEnvironment().resolveRequiredPlaceholders(text);
+        if (!expression.contains("#{")) {
+            return expression;
+        }
+        var beans = (ConfigurableBeanFactory) context.getAutowireCapableBeanFactory();
+        String value = new EmbeddedValueResolver(beans).resolveStringValue(expression);
+        if (value == null) {
+            throw new IllegalStateException("The @LeaderOnly expression '" + text + "' evaluates to null");
+        }
+        return value;
     }
 
     private @Nullable Object intercept(MethodInvocation invocation) throws Throwable {
@@ -170,7 +186,8 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private Job unregisteredJob(Object bean, Method method) {
         Method specific = AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean));
         LeaderOnly annotation = Objects.requireNonNull(methods(bean).get(specific), () -> "no election for " + method);
-        return new Job(election(annotation), method.getName(), false, Duration.ZERO);
+        String known = electionsByText.get(annotation.value());
+        return new Job(known != null ? known : election(annotation), method.getName(), false, Duration.ZERO);
     }
 
     /** Runs a direct call, or the asynchronous part of an {@code @Async} method. */

@@ -8,6 +8,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Matches if the properties enable an embedded node. If the library is missing, it throws instead of falling back to an
@@ -20,9 +21,12 @@ final class OnEmbeddedNode extends SpringBootCondition {
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         Binder binder = Binder.get(context.getEnvironment());
         boolean enabled = binder.bind(EmbeddedProperties.PREFIX + ".enabled", Boolean.class)
-                .orElseGet(() -> !binder.bind(EmbeddedProperties.PREFIX, Bindable.mapOf(String.class, Object.class))
+                .orElseGet(() -> binder
+                        .bind(EmbeddedProperties.PREFIX, Bindable.mapOf(String.class, String.class))
                         .orElseGet(Map::of)
-                        .isEmpty());
+                        .values()
+                        .stream()
+                        .anyMatch(StringUtils::hasText));
         if (!enabled) {
             return ConditionOutcome.noMatch("balsa.embedded.* is not set, or balsa.embedded.enabled is false");
         }

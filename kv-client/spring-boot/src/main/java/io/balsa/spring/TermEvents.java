@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
@@ -98,8 +99,8 @@ final class TermEvents {
     }
 
     /**
-     * Publishes the gained event. Unwraps an {@link InterruptedException} that Spring has wrapped, so that a normal
-     * interrupt is not logged as a failure.
+     * Publishes the gained event. Unwraps an {@link InterruptedException} that Spring has wrapped, and ignores an
+     * interrupted client call, so that a normal interrupt is not logged as a failure.
      */
     private void publishGained() throws InterruptedException {
         try {
@@ -109,6 +110,10 @@ final class TermEvents {
                 throw interrupt;
             }
             throw wrapped;
+        } catch (BalsaException failure) {
+            if (!gained.isInterrupted() || !failure.code().equals("interrupted")) {
+                throw failure;
+            }
         }
     }
 

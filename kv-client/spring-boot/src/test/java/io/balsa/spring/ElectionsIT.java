@@ -386,4 +386,45 @@ class ElectionsIT {
         election = "";
         assertRejected(List.of(), Jobs.Quick.class, "Set spring.application.name or balsa.election.name");
     }
+
+    static class Regional {
+        final BlockingQueue<Held> runs = new LinkedBlockingQueue<>();
+
+        @Scheduled(fixedDelay = 10)
+        @LeaderOnly(value = "billing-#{@environment.getProperty('region')}", name = "#{${job}}", timeout = "#{5 * 2}m")
+        void run() {
+            runs.add(LeaderContext.held());
+        }
+    }
+
+    @Test
+    void attributesEvaluateExpressions() throws Exception {
+        Regional job = new Regional();
+        try (Instance instance = start(List.of("region=eu", "job='in' + 'voices'"), job)) {
+            assertThat(next(job.runs).name()).isEqualTo("billing-eu");
+            assertThat(instance.client().get("balsa/jobs/billing-eu/invoices")).isPresent();
+        }
+        assertThatThrownBy(() -> start(List.of(), new Regional())).hasStackTraceContaining("placeholder 'job'");
+        assertThatThrownBy(() -> start(List.of("job=null"), new Regional()))
+                .hasStackTraceContaining("evaluates to null");
+    }
+
+    record WritingListener(BalsaClient client) {
+        @EventListener
+        void on(LeadershipGainedEvent gained) {
+            while (true) {
+                client.put("listener", "v");
+            }
+        }
+    }
+
+    @Test
+    void shutdownLogsNoFailureOfAListenerThatItInterruptsInACall() throws Exception {
+        List<String> properties = List.of("balsa.election.name=" + election, "balsa.election.shutdown-grace-period=0");
+        Warnings log = new Warnings();
+        try (Instance instance = start(properties, new WritingListener(cluster.client()), log)) {
+            instance.nextEvent(LeadershipGainedEvent.class);
+        }
+        assertThat(log.errors).isEmpty();
+    }
 }

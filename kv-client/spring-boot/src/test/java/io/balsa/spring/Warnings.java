@@ -10,9 +10,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 
-/** A bean that collects the starter's warnings. */
+/** A bean that collects the starter's warnings and errors. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements InitializingBean, DisposableBean {
     final List<String> messages = new CopyOnWriteArrayList<>();
+    final List<String> errors = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.spring");
 
     @Override
@@ -25,6 +26,8 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements Initializing
     protected void append(ILoggingEvent event) {
         if (event.getLevel().equals(Level.WARN)) {
             messages.add(event.getFormattedMessage());
+        } else if (event.getLevel().equals(Level.ERROR)) {
+            errors.add(event.getFormattedMessage());
         }
     }
 

@@ -5,8 +5,8 @@ import io.balsa.spring.BalsaAutoConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -19,7 +19,7 @@ import org.springframework.util.StringUtils;
 /** Creates a {@link BalsaLockProvider} and a {@link BalsaLockRegistry}, unless the application defines its own. */
 @AutoConfiguration(after = BalsaAutoConfiguration.class)
 @ConditionalOnSingleCandidate(BalsaClient.class)
-@ConditionalOnBooleanProperty(name = "balsa.locks.enabled", matchIfMissing = true)
+@ConditionalOnExpression("'${balsa.locks.enabled:}'.trim() matches '(?i)(true)?'") // Absent, blank or true.
 @EnableConfigurationProperties(LockProperties.class)
 public class BalsaLockAutoConfiguration {
     /** Creates the configuration. Spring Boot calls this constructor. */
