@@ -660,8 +660,8 @@ paths:
       summary: Renew a lease
       description: |
         Resets the remaining time to the full TTL, even if the request reuses an `Idempotency-Key`. Returns 404 if the lease has
-        expired or was revoked. If the request took 0.5 s or longer, `ttlMillis` is reduced by that time. If less than a second
-        would remain, the response is the retryable error `commit_timeout`.
+        expired or was revoked. If the request took 0.5 s or longer, `ttlMillis` is reduced by that time, and `grantedTtlMillis`
+        has the full TTL. If less than a second would remain, the response is the retryable error `commit_timeout`.
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/timeout'
@@ -1625,7 +1625,7 @@ paths:
           description: |
             Enables long polling and sets the maximum wait, such as `500ms` or `30s`. The limit is 60s. Cannot be combined with
             `initial`.
-          schema: {type: string, pattern: '^[0-9]+(ms|s|m|h|d)$'}
+          schema: {type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
         - name: Last-Event-ID
           in: header
           description: The last event ID that the client received. The watch resumes after that event.
@@ -2113,7 +2113,7 @@ components:
     raw:
       name: raw
       in: query
-      description: Returns the raw bytes of the value instead of JSON.
+      description: Returns the raw bytes of the value instead of JSON. The response names no character set.
       schema: {type: string, enum: ['', 'true', 'false']}
     revision:
       name: revision
@@ -2179,7 +2179,7 @@ components:
       description: |
         The maximum time to wait for the lock, such as `30s`. The limit is 60s. By default, the request fails immediately if
         another client holds the lock.
-      schema: {type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
+      schema: {type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
     lockQueue:
       name: queue
       in: query
@@ -2236,7 +2236,7 @@ components:
       name: timeout
       in: query
       description: The request timeout, such as `500ms` or `2s`. The limit is 60s.
-      schema: {type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$', default: 5s}
+      schema: {type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$', default: 5s}
     prefix:
       name: prefix
       in: query
@@ -3202,7 +3202,7 @@ components:
       properties:
         deleted: {type: integer, format: int32, minimum: 0, maximum: 1}
     Revision: {type: integer, format: int64, minimum: 0}
-    Ttl: {description: "The time to live, from `1s` to `365d`.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
+    Ttl: {description: "The time to live, from `1s` to `365d`.", type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
     Lease:
       type: object
       additionalProperties: false
@@ -3210,6 +3210,7 @@ components:
       properties:
         lease: {description: The lease ID., type: integer, format: int64, minimum: 1}
         ttlMillis: {type: integer, format: int64, minimum: 1000}
+        grantedTtlMillis: {description: "The full TTL, if a delay has reduced `ttlMillis`.", type: integer, format: int64, minimum: 1000}
     LeaseFound:
       type: object
       additionalProperties: false
@@ -3391,7 +3392,7 @@ components:
       properties:
         enabled: {type: boolean}
         maxBytes: {description: "The size limit. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, format: int64, minimum: 1048576, maximum: 4294967296}
-        maxAge: {description: "The age limit, from `1s` to `365d`, such as `90m` or `7d`. If omitted, it is unchanged, or `24h` when history is first enabled.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
+        maxAge: {description: "The age limit, from `1s` to `365d`, such as `90m` or `7d`. If omitted, it is unchanged, or `24h` when history is first enabled.", type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
     Compaction:
       type: object
       additionalProperties: false
@@ -3606,21 +3607,22 @@ components:
           - required: [else]
       properties:
         if:
-          type: array
+          type: [array, 'null']
           maxItems: 128
           items: {$ref: '#/components/schemas/TxnCondition'}
         then:
-          type: array
+          type: [array, 'null']
           maxItems: 128
           items: {$ref: '#/components/schemas/TxnOperation'}
         else:
-          type: array
+          type: [array, 'null']
           maxItems: 128
           items: {$ref: '#/components/schemas/TxnOperation'}
     TxnCondition:
       description: >-
         Compares one attribute of a key, or of every key with a prefix. The version and revisions of a missing key are 0,
-        and it fails every comparison of values. A prefix without keys is judged like a missing key.
+        and it fails every comparison of values. A prefix without keys is judged like a missing key. Values are compared
+        as bytes, not as numbers, so `"2"` is greater than `"100"`.
       type: object
       additionalProperties: false
       if: {type: object}
@@ -3781,6 +3783,7 @@ components:
               deleted: {type: integer, format: int64, minimum: 0}
               revision: {$ref: '#/components/schemas/Revision'}
               ttlMillis: {type: integer, format: int64, minimum: 1000}
+              grantedTtlMillis: {description: "The full TTL, if a delay has reduced `ttlMillis`.", type: integer, format: int64, minimum: 1000}
               type: {type: string, pattern: '^urn:balsa:problem:[a-z_]+$'}
               title: {type: string}
               detail: {type: string}
@@ -3808,7 +3811,7 @@ components:
                   properties: {status: {const: 200}}
                 - title: Successful lease renewal
                   required: [lease, ttlMillis]
-                  propertyNames: {enum: [status, lease, ttlMillis]}
+                  propertyNames: {enum: [status, lease, ttlMillis, grantedTtlMillis]}
                   properties: {status: {const: 200}}
                 - title: Value not modified
                   propertyNames: {enum: [status]}

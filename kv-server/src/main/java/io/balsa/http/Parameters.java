@@ -158,10 +158,10 @@ public final class Parameters {
         if (text == null) {
             return false;
         }
-        if (text.isEmpty() || text.equals("true")) {
+        if (text.isEmpty() || text.equalsIgnoreCase("true")) {
             return true;
         }
-        if (text.equals("false")) {
+        if (text.equalsIgnoreCase("false")) {
             return false;
         }
         throw bad("the parameter '" + parameter.name() + "' must be true or false, not '" + text + "'");

@@ -211,7 +211,7 @@ public final class RequestHead {
             }
             cluster = value;
         } else if (name.equalsIgnoreCase("Raft-Forward")) {
-            forward = value.equals("true");
+            forward = value.equalsIgnoreCase("true");
             if (!forward && !value.equals("false")) {
                 throw bad("the Raft-Forward header must be true or false");
             }

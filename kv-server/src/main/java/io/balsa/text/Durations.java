@@ -1,18 +1,32 @@
 package io.balsa.text;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the durations of the HTTP API and the command line: up to nine digits, then ms, s, m, h or d. */
+/** Parses the durations of the HTTP API and the command line: sums of numbers with the unit ms, s, m, h or d. */
 public final class Durations {
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
+    private static final Pattern PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h|d)");
+
+    /** One part for each unit. The limit also keeps the sum from overflowing. */
+    private static final int PARTS_MAX = 5;
 
     private Durations() {}
 
-    /** Returns a duration such as {@code 30s} in milliseconds, or -1 if it is malformed. */
+    /** Returns a duration such as {@code 30s} or {@code 1m0.5s} in milliseconds, rounded up, or -1 if it is malformed. */
     public static long parseMillis(String text) {
-        Matcher duration = DURATION.matcher(text);
-        return duration.matches() ? Long.parseLong(duration.group(1)) * unitMillis(duration.group(2)) : -1;
+        Matcher part = PART.matcher(text);
+        long sum = 0;
+        for (int i = 0; i < PARTS_MAX && part.lookingAt(); i++) {
+            BigDecimal millis = new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMillis(part.group(2))));
+            sum += millis.setScale(0, RoundingMode.CEILING).longValue();
+            if (part.end() == text.length()) {
+                return sum;
+            }
+            part.region(part.end(), text.length());
+        }
+        return -1;
     }
 
     private static long unitMillis(String unit) {

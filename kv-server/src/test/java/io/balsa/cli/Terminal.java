@@ -33,6 +33,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String typed = "";
+    private boolean interactive;
 
     private record Response(int status, String body) {}
 
@@ -88,6 +89,11 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
         typed = text;
     }
 
+    /** Sets whether the command sees a terminal instead of pipes. */
+    public void interactive(boolean on) {
+        interactive = on;
+    }
+
     /** Runs a command against the scripted server, and returns its exit code. */
     public int run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
@@ -106,6 +112,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
                         new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
+                        () -> interactive,
                         arguments)
                 .execute(arguments);
     }

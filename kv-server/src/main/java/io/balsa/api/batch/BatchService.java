@@ -177,12 +177,12 @@ public final class BatchService implements Service {
                 json.field("lease", isOwn ? written.modRevision() : operation.lease);
             }
         } else if (outcome instanceof Outcome.Granted granted) {
-            Outcome.Granted remaining = LeaseService.remaining(exchange, granted);
-            if (remaining == null) {
+            long remainingMillis = LeaseService.remainingMillis(exchange, granted);
+            if (remainingMillis == 0) {
                 problem(json, Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
             } else {
                 json.field("status", 200);
-                LeaseService.fields(json, remaining);
+                LeaseService.fields(json, granted, remainingMillis);
             }
         } else if (outcome instanceof Outcome.Deleted deleted) {
             json.field("status", 200);

@@ -26,7 +26,6 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Uncertainty;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/leases}: grants, renews, lists and revokes leases. */
 public final class LeaseService implements Service {
@@ -75,7 +74,7 @@ public final class LeaseService implements Service {
                 .requiredText("ttl"));
         gateway.write(
                 new LeaseCommand.Grant(ttlMillis),
-                new LeaseResponder(gateway, exchange, false, outcome -> granted(exchange, 201, outcome)));
+                new LeaseResponder(gateway, exchange, false, outcome -> granted(exchange, (Outcome.Granted) outcome)));
     }
 
     private void keepAlive(Exchange exchange) {
@@ -88,37 +87,41 @@ public final class LeaseService implements Service {
     }
 
     private static void renewed(Exchange exchange, Outcome.Granted renewal) {
-        Outcome.Granted remaining = remaining(exchange, renewal);
-        if (remaining == null) {
+        long remainingMillis = remainingMillis(exchange, renewal);
+        if (remainingMillis == 0) {
             exchange.response().send(Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
         } else {
-            granted(exchange, 200, remaining);
+            send(exchange, 200, renewal, remainingMillis);
         }
     }
 
     /**
-     * Returns a renewal with the TTL that remains, or null if that is below the shortest TTL that clients accept. The
+     * Returns the TTL that remains of a renewal, or 0 if that is below the shortest TTL that clients accept. The
      * renewal then counts as timed out.
      */
-    public static Outcome.@Nullable Granted remaining(Exchange exchange, Outcome.Granted renewal) {
+    public static long remainingMillis(Exchange exchange, Outcome.Granted renewal) {
         long millis = RemainingTtl.millis(renewal.ttlMillis(), exchange.startNanos());
-        return millis < LeaseCommand.TTL_MILLIS_MIN
-                ? null
-                : new Outcome.Granted(renewal.revision(), renewal.lease(), millis);
+        return millis < LeaseCommand.TTL_MILLIS_MIN ? 0 : millis;
     }
 
-    private static void granted(Exchange exchange, int status, Outcome outcome) {
-        Outcome.Granted granted = (Outcome.Granted) outcome;
+    private static void granted(Exchange exchange, Outcome.Granted granted) {
+        send(exchange, 201, granted, granted.ttlMillis());
+    }
+
+    private static void send(Exchange exchange, int status, Outcome.Granted granted, long remainingMillis) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
-        fields(json, granted);
+        fields(json, granted, remainingMillis);
         json.endObject();
         exchange.response().send(status, json);
     }
 
-    public static void fields(JsonBuffer json, Outcome.Granted granted) {
+    public static void fields(JsonBuffer json, Outcome.Granted granted, long remainingMillis) {
         json.field("lease", granted.lease());
-        json.field("ttlMillis", granted.ttlMillis());
+        json.field("ttlMillis", remainingMillis);
+        if (remainingMillis < granted.ttlMillis()) {
+            json.field("grantedTtlMillis", granted.ttlMillis());
+        }
     }
 
     private void end(Exchange exchange) {

@@ -1,10 +1,12 @@
 package io.balsa.cli.keys;
 
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Bytes that a command takes from a file or from standard input. */
 final class Input {
@@ -28,11 +30,19 @@ final class Input {
     }
 
     /** Reads a stream to its end. Error messages call it {@code name}. */
-    static byte[] all(InputStream from, String name) throws IOException {
+    private static byte[] all(InputStream from, String name) throws IOException {
         byte[] bytes = from.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
             throw new IllegalArgumentException(name + " is larger than " + BYTES_MAX + " bytes");
         }
         return bytes;
+    }
+
+    /** Reads standard input. On a terminal, first explains that the command waits for {@code what}. */
+    static byte[] standard(StandardStreams streams, CommandSpec spec, String what) throws IOException {
+        if (streams.isTerminal()) {
+            spec.commandLine().getErr().println("reading the " + what + " from standard input; press Ctrl-D to finish");
+        }
+        return all(streams.in(), STANDARD);
     }
 }

@@ -184,6 +184,6 @@ public final class PutCommand implements Callable<Integer> {
         if (value != null && !value.equals("-")) {
             return value.getBytes(StandardCharsets.UTF_8);
         }
-        return Input.all(Objects.requireNonNull(streams).in(), Input.STANDARD);
+        return Input.standard(Objects.requireNonNull(streams), Objects.requireNonNull(spec), "value");
     }
 }

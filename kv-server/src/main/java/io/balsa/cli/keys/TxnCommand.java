@@ -69,7 +69,7 @@ public final class TxnCommand implements Callable<Integer> {
         String name = isFile ? Objects.requireNonNull(file) : Input.STANDARD;
         byte[] bytes = isFile
                 ? Input.file(name)
-                : Input.all(Objects.requireNonNull(streams).in(), name);
+                : Input.standard(Objects.requireNonNull(streams), Objects.requireNonNull(spec), "transaction");
         TxnFile txn = TxnFile.read(bytes, name);
         TxnResult result;
         try (BalsaClient client = options.open()) {

@@ -7,9 +7,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a duration such as {@code 30s}, {@code 15m} or {@code 1d 12h}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-    /** One part for each unit. The limit also keeps the sum from overflowing. */
-    private static final int PARTS_MAX = 5;
-
     @Override
     public Duration convert(String text) {
         long millis = parseMillis(text);
@@ -21,14 +18,6 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
     /** Returns the sum of a duration's parts in milliseconds, or -1 if it is malformed. */
     static long parseMillis(String text) {
-        long sum = 0;
-        for (String part : text.split("(?<=[a-z]) ?(?=[0-9])", PARTS_MAX)) {
-            long millis = Durations.parseMillis(part);
-            if (millis < 0) {
-                return -1;
-            }
-            sum += millis;
-        }
-        return sum;
+        return Durations.parseMillis(text.replaceAll("(?<=[a-z]) (?=[0-9])", ""));
     }
 }

@@ -24,7 +24,9 @@ import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
+import io.balsa.node.WriteResult;
 import java.util.concurrent.TimeUnit;
 
 /** Grants, renews, revokes and lists etcd leases. Owned by one event loop. */
@@ -48,14 +50,14 @@ public final class LeaseService implements Service {
 
     @Override
     public void register(Handlers handlers) {
-        handlers.unary(Methods.LEASE_GRANT, this::grant);
+        handlers.unary(Methods.LEASE_GRANT, (request, call) -> grant(node, request, call));
         handlers.unary(Methods.LEASE_REVOKE, this::revoke);
         handlers.unary(Methods.LEASE_TIME_TO_LIVE, this::timeToLive);
         handlers.unary(Methods.LEASE_LEASES, (request, call) -> list(call));
         handlers.stream(Methods.LEASE_KEEP_ALIVE, call -> new KeepAliveStream(node, renewals, call));
     }
 
-    private void grant(LeaseGrantRequest request, Call<LeaseGrantResponse> call) {
+    static void grant(EtcdNode node, LeaseGrantRequest request, Call<LeaseGrantResponse> call) {
         long seconds = Math.max(TTL_SECONDS_MIN, request.getTTL());
         long millis = TimeUnit.SECONDS.toMillis(seconds);
         if (millis > LeaseCommand.TTL_MILLIS_MAX) {
@@ -65,13 +67,30 @@ public final class LeaseService implements Service {
             long requestNanos = System.nanoTime();
             node.write(call, new LeaseCommand.GrantEtcd(request.getID(), millis), applied -> {
                 Outcome.Granted granted = Failures.expect(Outcome.Granted.class, applied.outcome());
-                call.reply(LeaseGrantResponse.newBuilder()
+                LeaseGrantResponse response = LeaseGrantResponse.newBuilder()
                         .setHeader(node.header(granted.revision()))
                         .setID(granted.lease())
-                        .setTTL(RemainingTtl.seconds(millis, requestNanos))
-                        .build());
+                        .setTTL(seconds)
+                        .build();
+                if (RemainingTtl.isDelayed(requestNanos)) {
+                    renewAndReply(node, call, response);
+                } else {
+                    call.reply(response);
+                }
             });
         });
+    }
+
+    /** Renews a delayed grant instead of reporting less, because clients keep the reported TTL as the lease's own. */
+    private static void renewAndReply(EtcdNode node, Call<LeaseGrantResponse> call, LeaseGrantResponse response) {
+        LeaseCommand renewal = new LeaseCommand.KeepAlive(response.getID(), 0, LeaseKind.ETCD);
+        node.as(node.caller(call)).write(CommandCodec.encode(renewal), call.timeoutMillis(), call.then(result -> {
+            if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Granted) {
+                call.reply(response);
+            } else {
+                call.fail(Errors.TIMEOUT); // Other errors would imply that the grant was not applied.
+            }
+        }));
     }
 
     private void revoke(LeaseRevokeRequest request, Call<LeaseRevokeResponse> call) {

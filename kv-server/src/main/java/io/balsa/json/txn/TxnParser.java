@@ -113,7 +113,10 @@ public final class TxnParser {
     }
 
     private <T> List<T> entries(String name, EntryReader<T> reader) throws IOException, InvalidJsonException {
-        if (json.nextToken() != JsonToken.START_ARRAY) {
+        if (json.nextToken() == JsonToken.VALUE_NULL) {
+            return List.of(); // Go encodes an empty slice this way.
+        }
+        if (json.currentToken() != JsonToken.START_ARRAY) {
             throw invalid("'" + name + "' must be an array");
         }
         List<T> entries = new ArrayList<>();

@@ -388,4 +388,12 @@ class KeyContractTest {
         assertThat(write.json().path("outcome").asText()).isEqualTo("unknown");
         assertThat(write.text()).doesNotContain("IllegalState").doesNotContain("the test asked");
     }
+
+    @Test
+    void flagsAreCaseInsensitive() {
+        server.put("/v1/kv/python", "x");
+        assertThat(server.get("/v1/kv/python?raw=True").text()).isEqualTo("x");
+        assertThat(server.get("/v1/kv/python?raw=False").json().path("value").asText())
+                .isEqualTo("x");
+    }
 }

@@ -74,7 +74,9 @@ class LeaseContractTest {
                             .json();
         };
 
-        assertThat(renewal.apply("300s").path("ttlMillis").asLong()).isBetween(1_000L, 299_500L);
+        JsonNode late = renewal.apply("5m0s");
+        assertThat(late.path("grantedTtlMillis").asLong()).isEqualTo(300_000);
+        assertThat(late.path("ttlMillis").asLong()).isBetween(1_000L, 299_500L);
         assertThat(renewal.apply("1s").path("code").asText()).isEqualTo("commit_timeout");
     }
 
@@ -104,7 +106,7 @@ class LeaseContractTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "30", "1.5s", "999ms", "0s", "366d", "999999999d", "-1s", "30 s", "forever"})
+    @ValueSource(strings = {"", "30", "0.5s", "999ms", "0s", "366d", "999999999d", "-1s", "30 s", "forever"})
     void invalidTtlIsRejected(String ttl) {
         assertThat(grant(ttl).text()).contains("the ttl must be a duration");
     }

@@ -282,4 +282,14 @@ class TxnContractTest {
         assertThat(longer.json().path("limit").asInt()).isEqualTo(most);
         assertThat(server.send("POST", "/v1/kv/", utf8("x")).status()).isEqualTo(400);
     }
+
+    @Test
+    void nullIsAnEmptyList() {
+        assertThat(txn("{'if':null,'then':[{'incr':{'key':'null'}}],'else':null}")
+                        .json()
+                        .at("/results/0/value")
+                        .asInt())
+                .isOne();
+        assertThat(txn("{'then':null}").json().path("succeeded").asBoolean()).isTrue();
+    }
 }

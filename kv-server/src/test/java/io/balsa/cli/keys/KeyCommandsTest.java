@@ -25,6 +25,19 @@ final class KeyCommandsTest {
     }
 
     @Test
+    void waitingForInputIsExplainedOnlyOnATerminal() {
+        terminal.respond(200, "{" + GREETING + "}");
+        assertThat(terminal.run("put", "greeting")).isZero();
+        terminal.interactive(true);
+        assertThat(terminal.run("put", "greeting", "hello")).isZero();
+        assertThat(terminal.err()).isEmpty();
+
+        assertThat(terminal.run("put", "greeting")).isZero();
+        terminal.run("txn");
+        assertThat(terminal.err()).contains("reading the value from", "reading the transaction from", "Ctrl-D");
+    }
+
+    @Test
     void getRawPrintsTheBytesAndNothingElse() {
         terminal.respond(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
         assertThat(terminal.run("get", "greeting", "--raw")).isZero();
