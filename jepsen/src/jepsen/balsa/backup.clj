@@ -8,7 +8,7 @@
            (java.util.function BiConsumer)))
 
 (def ^:private timeout-ms
-  "A backup waits for a checkpoint, which starts within 5 seconds."
+  "A backup waits for a checkpoint, which starts at once but can be slow under faults."
   10000)
 
 (defn- contents

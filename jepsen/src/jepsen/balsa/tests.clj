@@ -20,6 +20,7 @@
             [jepsen.balsa.queue :as queue]
             [jepsen.balsa.recipes.cache :as cache]
             [jepsen.balsa.recipes.lock :as client-lock]
+            [jepsen.balsa.recipes.read-write-lock :as read-write-lock]
             [jepsen.balsa.recipes.semaphore :as semaphore]
             [jepsen.balsa.register :as register]
             [jepsen.balsa.set :as set]
@@ -48,6 +49,7 @@
     "long-fork" long-fork/workload
     "member" member/workload
     "queue" queue/workload
+    "read-write-lock" read-write-lock/workload
     "register" register/workload
     "semaphore" semaphore/workload
     "set" set/workload
@@ -87,6 +89,7 @@
          ["queue" [:kill]]
          ["election" [:kill :transfer]]
          ["semaphore" [:pause :partition]]
+         ["read-write-lock" [:pause :partition]]
          ["client-election" [:kill :partition]]
          ["cache" [:kill :partition] {:via "proxy"}]
          ["jetcd-election" [:partition]]
@@ -99,7 +102,7 @@
 
 (def recipes
   "The workloads that use the Java client."
-  ["client-lock" "client-election" "semaphore" "cache"])
+  ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
 
 (def recipe-matrix
   "What test-recipes runs."

@@ -30,6 +30,7 @@
             [jepsen.balsa.program-test]
             [jepsen.balsa.progress-test]
             [jepsen.balsa.queue-test]
+            [jepsen.balsa.read-write-lock-test]
             [jepsen.balsa.report-test]
             [jepsen.balsa.revisions-test]
             [jepsen.balsa.semaphore-test]

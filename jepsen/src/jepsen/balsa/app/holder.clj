@@ -35,7 +35,7 @@
 
 (defn- acquire!
   "Returns a grant with its :lease, or a failure."
-  [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} wait-ms]
+  [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} {:keys [wait-ms read?]}]
   (let [ttl (Duration/ofMillis ttl-ms)
         wait (Duration/ofMillis wait-ms)
         lock (.ttl (.lock client resource) ttl)
@@ -43,14 +43,16 @@
     (case recipe
       :lock (grant (if (zero? wait-ms) (.orElse (.tryAcquire lock) nil) (.acquire lock wait)))
       :semaphore (grant (-> (.semaphore client resource permits) (.ttl ttl) (.acquire wait)))
+      :read-write-lock (let [shared (.ttl (.readWriteLock client resource) ttl)]
+                         (grant (if read? (.acquireRead shared wait) (.acquireWrite shared wait))))
       :election (candidate/await-term! (or candidate (candidate/join! lock)) wait-ms closed))))
 
 (defn- take!
   "Acquires. The response has the grant's :key, a fencing token or the key of a permit."
-  [state {:keys [wait-ms] :as command}]
+  [state command]
   (let [before @state
         {:keys [lease] :as grant} (base/disturbed command #(reconnect! state)
-                                                  (fn [] (base/outcome #(acquire! before wait-ms))))
+                                                  (fn [] (base/outcome #(acquire! before command))))
         [observed] (swap-vals! (:observed before) #(vec (take-last 1 %)))]
     (swap! state assoc :grant grant :candidate nil)
     (cond-> (select-keys grant [:type :error])

@@ -16,6 +16,10 @@
     {:anomalies [:too-many-in-use :too-many-effects :too-many-holders]}]
    ["an interrupted waiter blocks the semaphore" "semaphore" []
     {:anomalies [:never-back], :via "proxy", :time-limit 1}]
+   ["a writer does not wait for the readers" "read-write-lock" []
+    {:anomalies [:writer-not-alone :writer-effects-overlap]}]
+   ["a writer that stops waiting blocks the queue" "read-write-lock" []
+    {:anomalies [:never-back], :via "proxy", :time-limit 1}]
    ["a cache shows part of a transaction" "cache" []
     {:anomalies [:inconsistent]}]
    ["a reloaded cache keeps deleted keys" "cache" []
@@ -41,10 +45,17 @@
      "Futures.discard(queued);"
      "if (!Thread.currentThread().isInterrupted()) Futures.discard(queued);"]]
 
+   "a writer does not wait for the readers"
+   [["client/DistributedReadWriteLock.java" "readers.areComplete(waiter)" "false"]]
+
+   "a writer that stops waiting blocks the queue"
+   [["client/DistributedReadWriteLock.java" "first.close();" ""]]
+
    "a cache shows part of a transaction"
    [["client/CachedPrefix.java"
      "apply(changes, entries);"
-     "for (Change change : changes.changes()) {
+     "changes.changes();
+      for (Change change : changes.changes()) {
         apply(Changes.of(changes.revision(), List.of(change)), entries);
         cachedSnapshot = null;
         advanceTo(changes.revision() - 1);

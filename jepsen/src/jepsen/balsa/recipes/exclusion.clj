@@ -20,7 +20,7 @@
   [{:keys [writes]}]
   (some :alive? writes))
 
-(defn- certain-time
+(defn certain-time
   "Returns the span in which a client certainly considered its grant alive."
   [{:keys [key got writes]}]
   [got (reduce max got (map :asked (filter :alive? writes))) key])

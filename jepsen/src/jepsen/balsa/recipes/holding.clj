@@ -3,7 +3,8 @@
   wait or hold. A holder that has lost its grant still writes.
 
   A recipe is a map with the settings of jepsen.balsa.app.holder, the number of :clients, its :check, and two functions of a
-  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe has on the servers."
+  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe has on the servers.
+  Its optional :read? decides from an operation's value whether to acquire for reading."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]
@@ -60,11 +61,13 @@
 
 (defn- take!
   "Has the application acquire, under the fault if that is for waiters."
-  [{:keys [ttl-ms]} host app {:keys [wait-ms after-ms last?], [stage kind] :fault, :or {wait-ms 15000, after-ms 20}}]
+  [{:keys [ttl-ms read?]} host app
+   {:keys [wait-ms after-ms last?], [stage kind] :fault, :or {wait-ms 15000, after-ms 20}, :as value}]
   (let [asked (history/now)
         wait-ms (if last? long-wait-ms wait-ms)
         kind (when (= :waiting stage) kind)]
-    (program/tell! app [:take {:wait-ms wait-ms, :fault (#{:interrupt :close} kind), :after-ms after-ms}])
+    (program/tell! app [:take {:wait-ms wait-ms, :fault (#{:interrupt :close} kind), :after-ms after-ms
+                               :read? (and read? (read? value))}])
     (when (#{:kill :pause :cut :drop} kind)
       (Thread/sleep (long after-ms))
       (if (= :kill kind)
@@ -171,7 +174,7 @@
   "On a healthy cluster, waiters are interrupted or time out, and must leave nothing behind. Then the holders and all waiters
   but one are killed, a second apart: the survivor must acquire, then everyone, and again nothing may remain."
   [{:keys [permits]} clients]
-  (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value value}))
+  (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value (assoc value :final? true)}))
         nothing-left (repeat clients {:f :look, :value :none})
         kills (concat (repeat permits [:holding :kill]) (repeat (- clients permits 1) [:waiting :kill]) [nil])]
     [(holds (concat (repeat permits {:work-ms 1200, :fault [:holding :interrupt], :wait-ms 5000})

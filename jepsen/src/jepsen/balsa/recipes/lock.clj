@@ -16,7 +16,7 @@
   [token coll]
   (filter (fn [[a b]] (< (token b) (token a))) (partition 2 1 coll)))
 
-(defn- anomalies
+(defn anomalies
   "Fencing tokens must not decrease: in the order of accepted writes, of holders, or of the calls of an onChange listener."
   [{:keys [tries holds]}]
   {:late-writes (decreases second (sort (for [{:keys [key writes]} holds, revision (keep :revision writes)] [revision key])))

@@ -20,7 +20,7 @@
   [server]
   (into (in-use server) (lock/holders server)))
 
-(defn- effects
+(defn effects
   "Returns the span of revisions in which a permit certainly existed. Its key ends with the first one."
   [{:keys [key writes]}]
   (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]

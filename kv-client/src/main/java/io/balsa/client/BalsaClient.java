@@ -684,7 +684,7 @@ public final class BalsaClient implements AutoCloseable {
 
     /**
      * Atomically deletes all keys with a prefix. The call fails with the code {@code too_large} if the number of keys
-     * exceeds the server's limit.
+     * exceeds the server's limit of 10,000. The command {@code balsa del --prefix PREFIX --non-atomic} has no limit.
      *
      * @param prefix the key prefix
      * @param options overrides of the client's defaults for this call
@@ -970,19 +970,7 @@ public final class BalsaClient implements AutoCloseable {
      * have failed, the client's deadline has passed, the thread is interrupted, or it is called on the client's I/O or
      * timer thread. The watch then starts in the background and begins with {@code reset(0)}.
      *
-     * <pre>{@code
-     * Watch watch = client.watch(Watched.prefix("app/").initial(), new WatchListener() {
-     *     public void changed(Changes changes) {
-     *         for (Change change : changes.changes()) {
-     *             settings.compute(change.key(), (key, old) -> change.now().orElse(null));
-     *         }
-     *     }
-     *
-     *     public void reset(long revision) {
-     *         settings.clear(); // Changes were missed. All existing keys follow.
-     *     }
-     * });
-     * }</pre>
+     * <p>To keep a copy of the keys and react to its changes, use {@link CachedPrefix#onChange} instead.
      *
      * @param what the keys to watch, and the starting point
      * @param listener the listener to notify
@@ -1053,7 +1041,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private CompletableFuture<CachedPrefix> cachedAsync(Watched prefix, CallOption... options) {
-        return CachedPrefix.open(calls.watches(), prefix, calls.options(options).deadline());
+        return CachedPrefix.open(calls.watches(), prefix, calls.options(options).deadline(), CachedPrefix.View.NONE);
     }
 
     /**
@@ -1213,6 +1201,41 @@ public final class BalsaClient implements AutoCloseable {
      */
     public CompletableFuture<List<Holder>> locksAsync(String prefix, CallOption... options) {
         return calls.start(LockCalls.holders(prefix, calls.options(options)));
+    }
+
+    /**
+     * Lists the locks that are currently held, each with up to 10 waiters. {@link DistributedLock#info} returns more.
+     *
+     * @param prefix the prefix of the lock names, or an empty string for all locks
+     * @param cursor null for the first page, or the previous page's {@link LockPage#cursor}
+     * @param options overrides of the client's defaults for this call
+     * @return a page of up to 100 locks
+     * @throws NotAppliedException if the request fails
+     */
+    public LockPage listLocks(String prefix, @Nullable String cursor, CallOption... options) {
+        return calls.await(LockCalls.list(prefix, cursor, calls.options(options)));
+    }
+
+    /**
+     * Asynchronous version of {@link #listLocks(String, String, CallOption...)}.
+     *
+     * @param prefix the prefix of the lock names, or an empty string for all locks
+     * @param cursor null for the first page, or the previous page's {@link LockPage#cursor}
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with a page of up to 100 locks
+     */
+    public CompletableFuture<LockPage> listLocksAsync(String prefix, @Nullable String cursor, CallOption... options) {
+        return calls.start(LockCalls.list(prefix, cursor, calls.options(options)));
+    }
+
+    /**
+     * Returns a fair distributed read-write lock without acquiring it.
+     *
+     * @param name the name, which is independent of the names of {@linkplain #lock exclusive locks}
+     * @return the lock
+     */
+    public DistributedReadWriteLock readWriteLock(String name) {
+        return new DistributedReadWriteLock(calls, name);
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.SuspendAwareClock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -10,9 +12,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +26,32 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reads are served from local memory. The cache always shows a consistent state of the store: it never exposes part
  * of a transaction and never returns to an older state. It can lag behind the servers. Use {@link #await} to wait for a
- * specific write, and {@link #staleFor} to detect an outage.
+ * specific write, and {@link #staleFor} to detect an outage. To react to changes, use {@link #onChange}. For decoded
+ * values, use {@link TypedKeys#cached(String, CallOption...)}.
  *
  * <p>If the cluster is replaced, as by a restore, the cache is reloaded, and its revision may decrease. Until then it keeps
  * the old entries, and its revision is -1.
  */
 public final class CachedPrefix implements AutoCloseable {
+    /** State that is derived from the entries, and changes atomically with them. */
+    interface View {
+        View NONE = changes -> () -> {};
+
+        /**
+         * Prepares for changes while the cache is still readable, and returns the action that applies them under the
+         * write lock. Both steps may be repeated after an error.
+         */
+        Runnable prepare(List<Change> changes);
+    }
+
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Condition revisionAdvanced = lock.writeLock().newCondition();
     /** Completes when the initial contents have been loaded. */
     private final CompletableFuture<CachedPrefix> ready = new CompletableFuture<>();
 
+    private final List<CacheSubscription> subscriptions = new CopyOnWriteArrayList<>();
+    private final Function<WatchListener, RetryingListener> withRetries;
+    private final Executor listenerThreads;
     private final Watch watch;
     private volatile String lastError = "";
 
@@ -44,6 +65,9 @@ public final class CachedPrefix implements AutoCloseable {
     private boolean isClosed;
 
     private CachedPrefix(Collection<KeyValue> items) {
+        withRetries = listener -> new RetryingListener(Watched.prefix(""), listener);
+        listenerThreads =
+                task -> new DaemonThreads("balsa-client-watch").newThread(task).start();
         watch = this::ended;
         for (KeyValue item : items) {
             entries.put(item.key(), item);
@@ -63,17 +87,19 @@ public final class CachedPrefix implements AutoCloseable {
         return new CachedPrefix(Objects.requireNonNull(items, "items is null"));
     }
 
-    private CachedPrefix(Watches watches, Watched prefix) {
-        watch = watches.open(prefix.initial(), new Updater(), this::ended);
+    private CachedPrefix(Watches watches, Watched prefix, View view) {
+        withRetries = listener -> new RetryingListener(prefix, listener);
+        listenerThreads = watches::run;
+        watch = watches.open(prefix.initial(), new Updater(view), this::ended);
     }
 
     /**
      * Opens a cache. The future completes when it is loaded, or fails with {@link NotAppliedException} at the deadline.
      */
-    static CompletableFuture<CachedPrefix> open(Watches watches, Watched prefix, Duration deadline) {
+    static CompletableFuture<CachedPrefix> open(Watches watches, Watched prefix, Duration deadline, View view) {
         CachedPrefix cached;
         try {
-            cached = new CachedPrefix(watches, prefix);
+            cached = new CachedPrefix(watches, prefix, view);
         } catch (NotAppliedException clientClosed) {
             return CompletableFuture.failedFuture(clientClosed);
         }
@@ -100,10 +126,16 @@ public final class CachedPrefix implements AutoCloseable {
      * accessed only from listener calls.
      */
     private final class Updater implements WatchSession.TlsListener, WatchSession.ClusterListener {
+        private final View view;
+
         /** The listing that is being loaded, or null while changes are applied directly to {@link #entries}. */
         private @Nullable NavigableMap<Key, KeyValue> next = new TreeMap<>();
 
         private boolean isListingComplete;
+
+        Updater(View view) {
+            this.view = view;
+        }
 
         @Override
         public void clusterReplaced() {
@@ -129,11 +161,14 @@ public final class CachedPrefix implements AutoCloseable {
                 publishListing(changes.revision());
                 return;
             }
+            Runnable updateView = view.prepare(changes.changes());
             lock.writeLock().lock();
             try {
-                apply(changes, entries);
+                List<Change> applied = apply(changes, entries);
                 cachedSnapshot = null;
+                updateView.run();
                 advanceTo(changes.revision());
+                announce(changes.revision(), applied);
             } finally {
                 lock.writeLock().unlock();
             }
@@ -147,6 +182,7 @@ public final class CachedPrefix implements AutoCloseable {
             try {
                 if (next == null) {
                     advanceTo(last);
+                    subscriptions.forEach(subscription -> subscription.progress(last));
                 }
             } finally {
                 lock.writeLock().unlock();
@@ -157,6 +193,7 @@ public final class CachedPrefix implements AutoCloseable {
         @Override
         public void disconnected(String reason) {
             lastError = "; " + reason;
+            subscriptions.forEach(subscription -> subscription.disconnected(reason));
         }
 
         @Override
@@ -166,10 +203,16 @@ public final class CachedPrefix implements AutoCloseable {
 
         @Override
         public void refused(NotAppliedException reason) {
-            if (!ready.completeExceptionally(reason)) {
-                // The cache goes stale, which staleFor() reports.
+            if (ready.completeExceptionally(reason)) {
+                return;
+            }
+            markClosed(); // The cache goes stale, which staleFor() reports.
+            if (subscriptions.isEmpty()) {
                 WatchSession.TlsListener.super.refused(reason);
             }
+            subscriptions.forEach(subscription -> subscription.refused(reason));
+            // Returning closes the watch, which would drop the events that the listeners have yet to receive.
+            subscriptions.forEach(CacheSubscription::awaitClosed);
         }
 
         /**
@@ -177,23 +220,67 @@ public final class CachedPrefix implements AutoCloseable {
          * is not used while it is older than the cache.
          */
         private void publishListing(long last) {
+            NavigableMap<Key, KeyValue> listing = next;
+            if (listing == null || !isListingComplete || last < revision()) {
+                return;
+            }
+            List<Change> missed = read(() -> differences(listing, last));
+            Runnable updateView = view.prepare(missed);
             lock.writeLock().lock();
             try {
-                if (next != null && isListingComplete && last >= revision) {
-                    entries = next;
-                    cachedSnapshot = null;
-                    next = null;
-                    advanceTo(last);
-                }
+                // These steps can run out of memory. They come first, so that a retry finds the same differences.
+                updateView.run();
+                announce(last, missed);
+                entries = listing;
+                cachedSnapshot = null;
+                next = null;
+                advanceTo(last);
             } finally {
                 lock.writeLock().unlock();
             }
         }
     }
 
-    private static void apply(Changes changes, NavigableMap<Key, KeyValue> to) {
+    /** Applies changes, and returns them with the entries that they replaced. */
+    private static List<Change> apply(Changes changes, NavigableMap<Key, KeyValue> to) {
+        List<Change> applied = new ArrayList<>();
         for (Change change : changes.changes()) {
-            change.now().ifPresentOrElse(now -> to.put(change.key(), now), () -> to.remove(change.key()));
+            KeyValue now = change.now().orElse(null);
+            applied.add(change.replacing(now == null ? to.remove(change.key()) : to.put(change.key(), now)));
+        }
+        return applied;
+    }
+
+    /** Returns the changes that turn the entries into {@code listing}, which has the revision {@code last}. */
+    private List<Change> differences(NavigableMap<Key, KeyValue> listing, long last) {
+        List<Change> changes = new ArrayList<>();
+        entries.forEach((key, old) -> {
+            if (!listing.containsKey(key)) {
+                changes.add(Change.delete(key, last).replacing(old));
+            }
+        });
+        listing.forEach((key, now) -> {
+            KeyValue old = entries.get(key);
+            // Comparing revisions is not enough, because they repeat in a replaced cluster.
+            if (!now.equals(old)) {
+                changes.add(Change.put(now).replacing(old));
+            }
+        });
+        return changes;
+    }
+
+    /** Queues changes for the listeners. The caller holds the write lock, so no listener can read the old state. */
+    private void announce(long last, List<Change> changes) {
+        subscriptions.forEach(subscription -> subscription.changed(last, changes));
+    }
+
+    /** Runs a query while neither the entries nor the {@link View} can change. */
+    <R> R read(Supplier<R> query) {
+        lock.readLock().lock();
+        try {
+            return query.get();
+        } finally {
+            lock.readLock().unlock();
         }
     }
 
@@ -290,15 +377,50 @@ public final class CachedPrefix implements AutoCloseable {
         }
     }
 
-    /** Stops updating the cache. Its contents remain readable. */
+    /**
+     * Reports the current entries, if there are any, with the revision 0, and then each change with its
+     * {@linkplain Change#previous previous entry}. When the listener runs, the cache shows that change or a later one.
+     *
+     * <p>The listener never receives {@code reset}. After a reload, it receives the differences in one call, and the
+     * deletes among them have the revision of the reload. If it falls several MiB behind, further revisions are also
+     * combined. A transaction is never split.
+     *
+     * <p>The rules for threads and exceptions in {@link WatchListener} apply. A listener that blocks or throws delays
+     * neither the cache nor other listeners.
+     *
+     * @param listener the listener to notify
+     * @return a handle that removes the listener; closing the cache also removes it
+     * @throws NotAppliedException with the code {@code closed} if the cache has stopped
+     */
+    public Watch onChange(WatchListener listener) {
+        Objects.requireNonNull(listener, "listener is null");
+        return read(() -> {
+            if (isClosed) {
+                throw new NotAppliedException("closed", "onChange: failed: the cache has stopped");
+            }
+            CacheSubscription subscription =
+                    new CacheSubscription(withRetries.apply(listener), listenerThreads, subscriptions::remove);
+            subscription.changed(0, entries.values().stream().map(Change::put).toList());
+            subscription.progress(revision);
+            subscriptions.add(subscription);
+            return subscription;
+        });
+    }
+
+    /** Stops updating the cache and notifying its listeners. Its contents remain readable. */
     @Override
     public void close() {
         watch.close();
     }
 
-    /** Wakes all waiters after the watch or the client was closed. */
+    /** Wakes all waiters and removes the listeners after the watch or the client was closed. */
     private void ended() {
         fail("closed", "it was closed");
+        markClosed();
+        subscriptions.forEach(CacheSubscription::close);
+    }
+
+    private void markClosed() {
         lock.writeLock().lock();
         try {
             isClosed = true;

@@ -49,6 +49,10 @@ public final class Change {
         return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"));
     }
 
+    Change replacing(@Nullable KeyValue entry) {
+        return new Change(key, revision, now, entry);
+    }
+
     /** {@return the key that changed} */
     public Key key() {
         return key;
@@ -65,7 +69,8 @@ public final class Change {
     }
 
     /**
-     * Returns the entry as it was before this change. The watch must use {@link Watched#withPrevious}.
+     * Returns the entry as it was before this change. A watch, unlike a cache, must use
+     * {@link Watched#withPrevious}.
      *
      * @return the previous entry; empty for a new key, in the initial listing, and if history was off at the time
      */

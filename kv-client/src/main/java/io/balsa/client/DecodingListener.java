@@ -16,10 +16,16 @@ final class DecodingListener<T> implements WatchListener {
 
     private final Codec<T> codec;
     private final TypedListener<T> listener;
+    private final boolean omitsUndecodablePrevious;
 
     DecodingListener(Codec<T> codec, TypedListener<T> listener) {
+        this(codec, listener, false);
+    }
+
+    DecodingListener(Codec<T> codec, TypedListener<T> listener, boolean omitsUndecodablePrevious) {
         this.codec = codec;
         this.listener = listener;
+        this.omitsUndecodablePrevious = omitsUndecodablePrevious;
     }
 
     @Override
@@ -46,7 +52,9 @@ final class DecodingListener<T> implements WatchListener {
 
     private TypedChange<T> withPrevious(TypedChange<T> typed, Change change) {
         return change.previous()
-                .map(entry -> typed.withPrevious(TypedValue.of(entry, codec)))
+                .map(entry -> TypedValue.of(entry, codec))
+                .filter(previous -> !omitsUndecodablePrevious || previous.failure() == null)
+                .map(typed::withPrevious)
                 .orElse(typed);
     }
 

@@ -150,16 +150,31 @@ public final class DistributedLock {
         return emptyIfFree(calls.start(LockCalls.holder(name, calls.options(options))));
     }
 
+    /**
+     * Reads the current holder of the lock, and up to 1,000 waiters.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the holder and the waiters, or empty if the lock is free
+     * @throws NotAppliedException if the request fails
+     */
+    public Optional<LockInfo> info(CallOption... options) {
+        try {
+            return Optional.of(calls.await(LockCalls.info(name, calls.options(options))));
+        } catch (NotAppliedException refused) {
+            return emptyIfNotHeld(refused);
+        }
+    }
+
     /** Starts reading the holder on behalf of a blocking method. */
-    CompletableFuture<Optional<Holder>> requestHolder() {
-        return emptyIfFree(calls.startBlocking(LockCalls.holder(name, calls.options())));
+    CompletableFuture<Optional<Holder>> requestHolder(CallOptions options) {
+        return emptyIfFree(calls.startBlocking(LockCalls.holder(name, options)));
     }
 
     private static CompletableFuture<Optional<Holder>> emptyIfFree(CompletableFuture<Holder> read) {
         return Futures.map(read, Optional::of, DistributedLock::emptyIfNotHeld);
     }
 
-    private static Optional<Holder> emptyIfNotHeld(RuntimeException failure) {
+    private static <T> Optional<T> emptyIfNotHeld(RuntimeException failure) {
         if (failure instanceof NotAppliedException refused && refused.code().equals("not_held")) {
             return Optional.empty();
         }

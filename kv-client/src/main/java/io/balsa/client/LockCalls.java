@@ -1,8 +1,8 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.LockResponses;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
@@ -12,7 +12,6 @@ import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,53 +96,44 @@ final class LockCalls {
         return new Calls.Call<>(Operation.read("holder", Key.of(name), target, LockCalls::holder), options);
     }
 
+    static Calls.Call<LockInfo> info(String name, CallOptions options) {
+        RequestTarget target = RequestTarget.lock(name)
+                .flag("queue", true)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
+        return new Calls.Call<>(Operation.read("lockInfo", Key.of(name), target, LockResponses::lock), options);
+    }
+
     static Calls.Call<List<Holder>> holders(String prefix, CallOptions options) {
-        RequestTarget target = RequestTarget.path("/v1/locks")
-                .with("prefix", (Object)
-                        (Objects.requireNonNull(prefix, "prefix is null").isEmpty() ? null : prefix))
+        RequestTarget target = listing(prefix)
                 .with("limit", (Object) 1_000)
                 .with(options.consistency())
                 .withTimeout(options.deadline());
         return new Calls.Call<>(
-                Operation.read("locks", target, reply -> {
-                    List<Holder> found = new ArrayList<>();
-                    Responses.object(reply, (name, json) -> {
-                        if (name.equals("items")) {
-                            found.addAll(Responses.array(json, LockCalls::holder));
-                        } else {
-                            json.skipChildren();
-                        }
-                    });
-                    return List.copyOf(found);
-                }),
+                Operation.read(
+                        "locks",
+                        target,
+                        reply -> LockResponses.page(reply).items().stream()
+                                .map(LockInfo::holder)
+                                .toList()),
                 options);
     }
 
-    private static Holder holder(HttpTransport.Reply reply) throws IOException {
-        try (JsonParser json = Responses.parser(reply.body())) {
-            json.nextToken();
-            return holder(json);
-        }
+    static Calls.Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {
+        RequestTarget target = listing(prefix)
+                .flag("queue", true)
+                .with("cursor", (Object) cursor)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
+        return new Calls.Call<>(Operation.read("listLocks", target, LockResponses::page), options);
     }
 
-    private static Holder holder(JsonParser json) throws IOException {
-        NumberFields numbers = new NumberFields();
-        @Nullable String[] texts = new String[2];
-        Responses.object(json, (name, value) -> {
-            switch (name) {
-                case "name" -> texts[0] = value.getText();
-                case "value" -> texts[1] = value.getText();
-                default -> numbers.read(name, value);
-            }
-        });
-        if (texts[0] == null) {
-            throw new IOException("the response is missing the field \"name\"");
-        }
-        return new Holder(
-                texts[0],
-                numbers.need("fence"),
-                texts[1] == null ? "" : texts[1],
-                Duration.ofMillis(numbers.need("ttlMillis")),
-                Duration.ofMillis(numbers.need("remainingMillis")));
+    private static RequestTarget listing(String prefix) {
+        Objects.requireNonNull(prefix, "prefix is null");
+        return RequestTarget.path("/v1/locks").with("prefix", (Object) (prefix.isEmpty() ? null : prefix));
+    }
+
+    private static Holder holder(HttpTransport.Reply reply) throws IOException {
+        return LockResponses.lock(reply).holder();
     }
 }

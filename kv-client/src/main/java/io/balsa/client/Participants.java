@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys that represent a semaphore's permits or a barrier's parties. Each key is a prefix followed by a zero-padded
- * revision. Its value is the total number of permits or parties that its writer was configured with; clients of release
- * 3fc103a leave the value empty.
+ * The keys that represent a semaphore's permits, a barrier's parties or a read-write lock's readers. Each key is a
+ * prefix followed by a zero-padded revision. Its value is the {@code count} that its writer was configured with; clients
+ * of release 3fc103a leave the value empty.
  *
- * @param recipe describes the semaphore or barrier in messages
- * @param unit {@code permits} or {@code parties}, for messages
+ * @param recipe describes the recipe in messages
+ * @param unit {@code permits}, {@code parties} or {@code readers}, for messages
  */
 record Participants(String recipe, String prefix, int count, String unit) {
     private static final int PAGE_SIZE_MAX = 1_000;
@@ -33,7 +33,7 @@ record Participants(String recipe, String prefix, int count, String unit) {
     boolean areComplete(Waiter waiter) {
         Page first = page(waiter, query());
         checkCount(first.items());
-        if (!first.more()) {
+        if (!first.more() || first.items().size() >= count) {
             return first.items().size() >= count;
         }
         // Counting is cheaper than listing, but gives only an upper bound. The count for the name "a" may include keys

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Semaphore {
     private static final Duration TTL = Duration.ofSeconds(15);
-    private static final Duration QUEUE_POLL = Duration.ofMillis(250);
 
     private final Calls calls;
     private final String name;
     private final DistributedLock queueLock;
     private final Participants permits;
+    private final PermitQueue queue;
 
     Semaphore(Calls calls, String name, int permits) {
         this(calls, name, permits, TTL);
@@ -38,6 +38,7 @@ public final class Semaphore {
         String path = Key.of("semaphores/" + name).toString();
         this.queueLock = new DistributedLock(calls, path).ttl(ttl);
         this.permits = new Participants(toString(), path + "/", permits, "permits");
+        this.queue = new PermitQueue(calls, queueLock, this.permits);
     }
 
     /**
@@ -83,11 +84,15 @@ public final class Semaphore {
         }
         CompletableFuture<Held> queued = queueLock.acquireAsync(TimeLimit.FOREVER);
         try {
-            Held first = awaitQueueHead(waiter, queued);
+            Held first = queue.awaitHead(waiter, queued, () -> {
+                if (permits.areComplete(waiter)) {
+                    throw exhausted(waiter);
+                }
+            });
             waiter.wakeOn(first.lost());
             while (first.isAlive()) {
                 if (!permits.areComplete(waiter)) {
-                    return take(waiter, first);
+                    return queue.take(waiter, first);
                 }
                 if (!waiter.awaitChange(permits.prefix(), first)) {
                     throw exhausted(waiter);
@@ -103,57 +108,10 @@ public final class Semaphore {
         return null;
     }
 
-    /**
-     * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that all
-     * permits are taken. This method therefore keeps waiting after the timeout while a permit is free and the queue is
-     * advancing.
-     */
-    private Held awaitQueueHead(Waiter waiter, CompletableFuture<Held> queued) {
-        waiter.wakeOn(queued);
-        waiter.await(queued::isDone, waiter.limit().left());
-        long head = -1;
-        TimeLimit stalled = new TimeLimit(calls.options().deadline());
-        while (!queued.isDone()) {
-            if (permits.areComplete(waiter)) {
-                throw exhausted(waiter);
-            }
-            if (waiter.await(queued::isDone, QUEUE_POLL)) {
-                break;
-            }
-            long current =
-                    waiter.retry(queueLock::requestHolder).map(Holder::fence).orElse(0L);
-            if (current > head) {
-                head = current;
-                stalled = new TimeLimit(calls.options().deadline());
-            } else if (stalled.isExpired()) {
-                throw new NotAppliedException(
-                        "lock_held",
-                        this + ": no permit within " + waiter.limit() + ": an earlier waiter blocks the queue");
-            }
-        }
-        return waiter.get(queued);
-    }
-
-    private @Nullable Permit take(Waiter waiter, Held first) {
-        RenewingLease lease = waiter.lease(queueLock.ttl()).forLock(queueLock.name());
-        Permit permit = null;
-        try {
-            Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));
-            permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
-            return permit;
-        } finally {
-            if (permit == null) {
-                lease.close();
-            }
-        }
-    }
-
     private NotAppliedException exhausted(Waiter waiter) {
         return new NotAppliedException(
                 "lock_held", this + ": all " + permits.count() + " permits were in use for " + waiter.limit());
     }
-
-    private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}
 
     /** {@return a human-readable description, whose format may change} */
     @Override

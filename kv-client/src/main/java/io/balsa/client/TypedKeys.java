@@ -281,6 +281,57 @@ public final class TypedKeys<T> {
                 what, new DecodingListener<>(codec, Objects.requireNonNull(listener, "listener is null")));
     }
 
+    /**
+     * Loads and decodes all keys with a prefix. A watch keeps the cache up to date until it is closed.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the loaded cache, which the caller must close
+     * @throws NotAppliedException if access is denied or the keys cannot be loaded within the deadline
+     */
+    public TypedCache<T> cached(String prefix, CallOption... options) {
+        return client.calls.await("cached", () -> cachedAsync(prefix, options));
+    }
+
+    /**
+     * Loads and decodes all keys with a prefix. A watch keeps the cache up to date until it is closed.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the loaded cache, which the caller must close
+     * @throws NotAppliedException if access is denied or the keys cannot be loaded within the deadline
+     */
+    public TypedCache<T> cached(Key prefix, CallOption... options) {
+        return client.calls.await("cached", () -> cachedAsync(prefix, options));
+    }
+
+    /**
+     * Asynchronous version of {@link #cached(String, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the loaded cache, which the caller must close
+     */
+    public CompletableFuture<TypedCache<T>> cachedAsync(String prefix, CallOption... options) {
+        return openCache(Watched.prefix(prefix), options);
+    }
+
+    /**
+     * Asynchronous version of {@link #cached(Key, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the loaded cache, which the caller must close
+     */
+    public CompletableFuture<TypedCache<T>> cachedAsync(Key prefix, CallOption... options) {
+        return openCache(Watched.prefix(prefix), options);
+    }
+
+    private CompletableFuture<TypedCache<T>> openCache(Watched prefix, CallOption... options) {
+        return TypedCache.open(
+                client.calls.watches(), prefix, client.calls.options(options).deadline(), codec);
+    }
+
     private TypedValue<T> decoded(KeyValue found) {
         return TypedValue.of(found, codec);
     }

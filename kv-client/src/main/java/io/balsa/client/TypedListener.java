@@ -5,8 +5,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Receives the decoded events of a watch. The rules for threads and exceptions in {@link WatchListener} also apply
- * here.
+ * Receives the decoded events of a watch or a {@link TypedCache}. The rules for threads and exceptions in
+ * {@link WatchListener} also apply here.
  *
  * @param <T> the type of the values
  */

@@ -115,8 +115,8 @@ final class OverloadsTest {
     /** Those that wait for something else than an answer, or ask nothing. */
     @Test
     void everyBlockingCallHasAnAsyncVariant() {
-        Set<String> others =
-                Set.of("at", "list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
+        Set<String> others = Set.of(
+                "at", "list", "backup", "typed", "counter", "lock", "readWriteLock", "semaphore", "barrier", "elect");
         List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && method.getParameterCount() > 0)

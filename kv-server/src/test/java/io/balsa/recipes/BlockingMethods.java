@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockingMethods {
     /** The methods that wait for no server. Any new method counts as blocking until it is listed here. */
     private static final Pattern LOCAL = Pattern.compile(".*\\.(toString|ttl|elect|onChange)"
-            + "|BalsaClient\\.(counter|typed|lock|semaphore|barrier|access|history|at)"
+            + "|BalsaClient\\.(counter|typed|lock|readWriteLock|semaphore|barrier|access|history|at)"
             + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
             + "|LeaderElection\\.(isLeader|rejection|lastError|checkFailure|stepDown)"
             + "|CachedPrefix\\.(get|snapshot|revision|staleFor|close)");
@@ -134,6 +134,7 @@ final class BlockingMethods {
             case "TypedKeys" -> client.typed(TEXT);
             case "DistributedLock" -> client.lock(name).ttl(Caller.LONG_TTL);
             case "Semaphore" -> client.semaphore(name, 1).ttl(Caller.LONG_TTL);
+            case "DistributedReadWriteLock" -> client.readWriteLock(name).ttl(Caller.LONG_TTL);
             case "Barrier" -> client.barrier(name, 1);
             case "CachedPrefix" -> opened(client.cached(name));
             case "LeaderElection" -> opened(leader());

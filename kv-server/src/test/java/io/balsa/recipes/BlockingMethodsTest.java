@@ -156,7 +156,9 @@ final class BlockingMethodsTest {
             case CLOSE -> isWatch || isCache ? "ok|closed" : "closed";
             // Some waits do not ask the pool for another thread.
             case WAIT_THROWS ->
-                isCache || method.matches("(Semaphore|Barrier).*") ? Caller.OK : "RejectedExecutionException";
+                isCache || method.matches("(Semaphore|Barrier|DistributedReadWriteLock).*")
+                        ? Caller.OK
+                        : "RejectedExecutionException";
             case BUSY_EXECUTOR -> ANSWERED;
         };
     }

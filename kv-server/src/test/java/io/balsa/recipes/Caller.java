@@ -15,6 +15,7 @@ import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +31,9 @@ final class Caller {
     static final String OK = "ok";
     /** Longer than any test, so that expiry cannot hide a leak. */
     static final Duration LONG_TTL = Duration.ofHours(1);
+
+    static final List<Recipe> BLOCKING =
+            List.of(Recipe.LOCK, Recipe.SEMAPHORE, Recipe.READ_LOCK, Recipe.WRITE_LOCK, Recipe.BARRIER);
 
     private static final CallOption LONG_DEADLINE = CallOption.deadline(RecipeServer.LONG);
 
@@ -50,12 +54,21 @@ final class Caller {
         this.recipe = recipe;
         this.name = name;
         this.peer = peer;
-        this.isSetUp = recipe == Recipe.LOCK || recipe == Recipe.SEMAPHORE || recipe == Recipe.BARRIER;
+        this.isSetUp = BLOCKING.contains(recipe);
         this.obstacle = switch (recipe) {
             case LOCK, ELECTION -> peer.lock(name).ttl(LONG_TTL).acquire(Duration.ZERO);
             case SEMAPHORE -> peer.semaphore(name, 1).ttl(LONG_TTL).acquire(Duration.ZERO);
+            case READ_LOCK -> peer.readWriteLock(name).ttl(LONG_TTL).acquireWrite(Duration.ZERO);
+            case WRITE_LOCK -> reader(peer, name);
             default -> null;
         };
+    }
+
+    /** Returns a read lock whose holder has left the queue, so that the caller waits only for its key. */
+    private static Lease reader(BalsaClient peer, String name) {
+        Lease reader = peer.readWriteLock(name).ttl(LONG_TTL).acquireRead(Duration.ZERO);
+        RecipeServer.eventually(() -> peer.lock("rwlocks/" + name).holder().isEmpty());
+        return reader;
     }
 
     Caller start(BalsaClient client, Duration wait, Duration ttl) {
@@ -80,6 +93,8 @@ final class Caller {
             case LOCK -> hold(client.lock(name).ttl(ttl).acquire(wait));
             case ELECTION -> elect(client, wait, ttl);
             case SEMAPHORE -> hold(client.semaphore(name, 1).ttl(ttl).acquire(wait));
+            case READ_LOCK -> hold(client.readWriteLock(name).ttl(ttl).acquireRead(wait));
+            case WRITE_LOCK -> hold(client.readWriteLock(name).ttl(ttl).acquireWrite(wait));
             case BARRIER -> {
                 client.barrier(name, 2).await(wait);
                 yield OK;
@@ -183,7 +198,7 @@ final class Caller {
     /** Unblocks the caller, for example by releasing the lock that it waits for. */
     void letProceed() {
         switch (recipe) {
-            case LOCK, ELECTION, SEMAPHORE -> removeObstacle();
+            case LOCK, ELECTION, SEMAPHORE, READ_LOCK, WRITE_LOCK -> removeObstacle();
             case BARRIER -> peer.barrier(name, 2).await(RecipeServer.LONG);
             case LEASE -> event.complete(OK);
             case WATCH, CACHE -> peer.put(name, "go", CallOption.exactlyOnce());

@@ -3,18 +3,15 @@ package io.balsa.recipes;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
-import io.balsa.client.Change;
-import io.balsa.client.Changes;
+import io.balsa.client.Codec;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
-import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.PutResult;
-import io.balsa.client.Watch;
-import io.balsa.client.WatchListener;
-import io.balsa.client.Watched;
+import io.balsa.client.TypedCache;
+import io.balsa.client.TypedValue;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,6 +21,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +35,8 @@ final class ManualExamples {
     final AtomicLong lastFence = new AtomicLong();
     /** Increases when the database stops or starts. It is running while the number is even. */
     final AtomicInteger databaseEpoch = new AtomicInteger();
+
+    final List<String> painted = new CopyOnWriteArrayList<>();
 
     private final BalsaClient client;
     private final DataSource dataSource = fake(DataSource.class, this::connect);
@@ -80,32 +80,18 @@ final class ManualExamples {
         // End
     }
 
-    Watch watch(Map<Key, KeyValue> settings) {
-        // Example in java.md BalsaClient.java
-        Watch watch = client.watch(Watched.prefix("app/").initial(), new WatchListener() {
-            @Override
-            public void changed(Changes changes) {
-                for (Change change : changes.changes()) {
-                    settings.compute(change.key(), (key, old) -> change.now().orElse(null));
-                }
-            }
-
-            @Override
-            public void reset(long revision) {
-                settings.clear(); // Changes were missed. All existing keys follow.
-            }
-        });
-        // End
-        return watch;
-    }
-
     Supplier<String> cache() {
         // Example in java.md
-        CachedPrefix config = client.cached("app/");
+        TypedCache<String> config = client.typed(Codec.text()).cached("app/");
         Supplier<String> color =
-                () -> config.get("app/color").map(KeyValue::valueText).orElse("gray");
+                () -> config.get("app/color").map(TypedValue::value).orElse("gray");
+        config.onChange((revision, changes) -> repaint(color.get()));
         // End
         return color;
+    }
+
+    private void repaint(String color) {
+        painted.add(color);
     }
 
     LeaderElection register(String address) {

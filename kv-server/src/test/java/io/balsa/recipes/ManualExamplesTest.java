@@ -4,8 +4,6 @@ import static io.balsa.recipes.RecipeServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.client.Key;
-import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Txn;
@@ -14,10 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -124,7 +119,7 @@ final class ManualExamplesTest {
 
     @Test
     @Tag("slow")
-    void watchAndCacheCatchUpOnChangesThatARestartHasDropped() throws Exception {
+    void cacheAndItsListenerCatchUpOnChangesThatARestartHasDropped() throws Exception {
         try (RecipeServer server = new RecipeServer(directory);
                 BalsaClient writer = server.operator();
                 TcpProxy proxy = new TcpProxy(0, server.port)) {
@@ -135,10 +130,8 @@ final class ManualExamplesTest {
                     .token(server.operatorToken)
                     .build()) {
                 ManualExamples application = new ManualExamples(client);
-                Map<Key, KeyValue> settings = new ConcurrentHashMap<>();
-                application.watch(settings);
                 Supplier<String> color = application.cache();
-                eventually(() -> settings.containsKey(Key.of("app/old")));
+                eventually(() -> application.painted.contains("gray"));
 
                 proxy.cut(TcpProxy.Direction.FORWARD);
                 server.stop();
@@ -148,7 +141,7 @@ final class ManualExamplesTest {
                 server.start();
                 proxy.heal();
 
-                eventually(() -> settings.keySet().equals(Set.of(Key.of("app/color"))));
+                eventually(() -> application.painted.equals(List.of("gray", "red")));
                 eventually(() -> color.get().equals("red"));
             }
             eventually(() -> server.waiters() == 0);

@@ -5,6 +5,8 @@ enum Recipe {
     LOCK("lock_held"),
     ELECTION("timeout"),
     SEMAPHORE("lock_held"),
+    READ_LOCK("lock_held"),
+    WRITE_LOCK("lock_held"),
     BARRIER("barrier_closed"),
     LEASE("timeout"),
     WATCH("timeout"),

@@ -59,11 +59,11 @@ final class RecipeContractTest {
             "balsa.steps",
             "(Lease[sR]|RenewingLease|LockAcquisition|LeaderElection|WatchSession|RetryingListener|StepChain).*");
 
-    private static final List<Recipe> BLOCKING = List.of(Recipe.LOCK, Recipe.SEMAPHORE, Recipe.BARRIER);
     /** The permissions that the documentation names. */
     private static final Role APP = Role.named("app")
             .with("app/", Right.READ, Right.WRITE, Right.WATCH, Right.LOCK)
             .with("semaphores/app/", Right.READ, Right.WRITE, Right.WATCH, Right.LOCK)
+            .with("rwlocks/app/", Right.READ, Right.WRITE, Right.WATCH, Right.LOCK)
             .with("barriers/app/", Right.READ, Right.WRITE, Right.WATCH);
 
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -100,6 +100,7 @@ final class RecipeContractTest {
                     == keys("barriers/").filter(key -> key.endsWith("/open")).count());
             assertThat(keys("barriers/")).allMatch(key -> key.endsWith("/open"));
             assertThat(keys("semaphores/")).isEmpty();
+            assertThat(keys("rwlocks/")).isEmpty();
             assertThat(peer.locks("")).isEmpty();
         } finally {
             client.close();
@@ -131,7 +132,7 @@ final class RecipeContractTest {
         assertThat(Thread.interrupted()).isTrue();
         assertNoParty();
         switch (recipe) {
-            case LOCK, SEMAPHORE, BARRIER -> caller.expect("closed");
+            case LOCK, SEMAPHORE, READ_LOCK, WRITE_LOCK, BARRIER -> caller.expect("closed");
             case CACHE -> caller.expect("false");
             case LEASE -> {
                 caller.expect("lost: the client was closed");
@@ -172,14 +173,14 @@ final class RecipeContractTest {
         caller.interrupt();
         caller.expect("interrupted");
         assertNoParty();
-        if (BLOCKING.contains(recipe)) {
+        if (Caller.BLOCKING.contains(recipe)) {
             assertThat(caller.keptInterrupt).isTrue();
         }
     }
 
     /** The interrupt arrives during the first request of one caller, the second of the next, and so on. */
     @ParameterizedTest
-    @EnumSource(names = {"LOCK", "SEMAPHORE", "BARRIER", "LEASE"})
+    @EnumSource(names = {"LOCK", "SEMAPHORE", "READ_LOCK", "WRITE_LOCK", "BARRIER", "LEASE"})
     void threadInterruptDuringAnyRequestLeavesNoWaiterOnTheServer(Recipe recipe) {
         AtomicInteger countdown = new AtomicInteger();
         client.close();
@@ -200,8 +201,9 @@ final class RecipeContractTest {
             countdown.set(request);
             Caller caller = caller(recipe);
             caller.removeObstacle();
-            RecipeServer.eventually(() ->
-                    peer.locks("").isEmpty() && keys("semaphores/").findAny().isEmpty());
+            RecipeServer.eventually(() -> peer.locks("").isEmpty()
+                    && keys("semaphores/").findAny().isEmpty()
+                    && keys("rwlocks/").findAny().isEmpty());
             caller.start(client, Duration.ZERO, Caller.LONG_TTL)
                     .expect("(unknown: )?interrupted|ok|" + recipe.timedOut);
             assertNoParty();
@@ -328,7 +330,7 @@ final class RecipeContractTest {
         List<Caller> all = new ArrayList<>(allWaiting(recipe -> recipe == Recipe.LEASE ? Caller.LONG_TTL : SHORT_TTL));
         Caller party = caller(Recipe.BARRIER).start(client, FOREVER, SHORT_TTL);
         awaitWaiting(callers);
-        List<Caller> impatient = BLOCKING.stream().map(this::caller).toList();
+        List<Caller> impatient = Caller.BLOCKING.stream().map(this::caller).toList();
         List<Caller> late = Stream.of(Recipe.values()).map(this::caller).toList();
         Held released = client.lock("app/released").ttl(Caller.LONG_TTL).acquire(FOREVER);
         Lease expiring = peer.lease(SHORT_TTL);

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
+import io.balsa.client.Changes;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
+import io.balsa.client.Right;
+import io.balsa.client.Role;
 import io.balsa.client.Semaphore;
 import io.balsa.client.Watch;
+import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,6 +70,35 @@ final class RecipeGuaranteesTest {
         try (outer) {
             client.put("outer", "x");
             assertThat(done).succeedsWithin(LONG);
+        }
+    }
+
+    @Test
+    void busyCacheListenerStillLearnsThatAccessWasRevoked() throws InterruptedException {
+        client.access().putRole(Role.named("cache").with("cache/", Right.READ, Right.WATCH));
+        client.access().putUser("cache", List.of("cache"));
+        client.put("cache/a", "");
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        CompletableFuture<String> refusal = new CompletableFuture<>();
+        try (BalsaClient user = server.client()
+                .token(client.access().newToken("cache").secret())
+                .build()) {
+            CachedPrefix cache = user.cached("cache/");
+            cache.onChange(new WatchListener() {
+                @Override
+                public void changed(Changes changes) {
+                    resume.join();
+                }
+
+                @Override
+                public void refused(NotAppliedException reason) {
+                    refusal.complete(reason.code());
+                }
+            });
+            client.access().putRole(Role.named("cache"));
+            assertThat(cache.await(Long.MAX_VALUE, Caller.LONG_TTL)).isFalse();
+            resume.complete(true);
+            assertThat(refusal).succeedsWithin(LONG).isEqualTo("forbidden");
         }
     }
 

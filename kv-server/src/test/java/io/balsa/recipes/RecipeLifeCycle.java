@@ -76,6 +76,7 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
                 case "LOCK" -> lock(client);
                 case "ELECTION" -> election(client);
                 case "SEMAPHORE" -> semaphore(client);
+                case "READ_LOCK", "WRITE_LOCK" -> readWriteLock(client, recipe.equals("READ_LOCK"));
                 case "BARRIER" -> barrier(client);
                 case "LEASE" -> lease(client);
                 case "WATCH" -> watch(client);
@@ -136,6 +137,13 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
         closeSoon(peer.permit(name));
         renewAndLose(retry(() -> client.semaphore(name, 1).ttl(TTL).acquire(TIME_MAX)));
         peer.permit(name).run();
+    }
+
+    private void readWriteLock(BalsaClient client, boolean reads) {
+        closeSoon(peer.readWriteLock(name, !reads));
+        var lock = client.readWriteLock(name).ttl(TTL);
+        renewAndLose(retry(() -> reads ? lock.acquireRead(TIME_MAX) : lock.acquireWrite(TIME_MAX)));
+        peer.readWriteLock(name, !reads).run();
     }
 
     private void barrier(BalsaClient client) {

@@ -27,6 +27,12 @@ public final class RecipePeer {
         return client.semaphore(name, 1).ttl(LONG).acquire(LONG)::close;
     }
 
+    /** Acquires a read-write lock, and returns the action that releases it. */
+    public Runnable readWriteLock(String name, boolean reads) {
+        var lock = client.readWriteLock(name).ttl(LONG);
+        return reads ? lock.acquireRead(LONG)::close : lock.acquireWrite(LONG)::close;
+    }
+
     public void arrive(String barrier) {
         client.barrier(barrier, 2).await(LONG);
     }

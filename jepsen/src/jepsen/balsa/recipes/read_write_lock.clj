@@ -1,0 +1,64 @@
+(ns jepsen.balsa.recipes.read-write-lock
+  "The Java client's DistributedReadWriteLock. The key of a grant is a writer's fencing token, or a reader's key."
+  (:require [jepsen.balsa.history :as history]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.random :as random]
+            [jepsen.balsa.recipes.exclusion :as exclusion]
+            [jepsen.balsa.recipes.holding :as holding]
+            [jepsen.balsa.recipes.lock :as lock]
+            [jepsen.balsa.recipes.semaphore :as semaphore]
+            [jepsen.balsa.spans :as spans]))
+
+(def ^:private settings
+  "One holder is enough to block the others in the final phases."
+  {:recipe :read-write-lock, :resource "index", :permits 1, :ttl-ms 5000, :clients 4})
+
+(defn- writer?
+  "Whether the key of a grant is that of a writer."
+  [grant-key]
+  (number? grant-key))
+
+(defn- read?
+  "Whether an operation acquires for reading. In the final phases, writers wait for a reader."
+  [{:keys [final?], [stage] :fault}]
+  (if final? (= :holding stage) (pos? (random/below 3))))
+
+(defn- entries
+  "Returns the head of the queue, and the keys of the readers."
+  [server]
+  (into (lock/holders server) (map :key) (:items (kv/page server "rwlocks/index/" 1000))))
+
+(defn- effects
+  "Returns the span of revisions in which a grant certainly existed, or nil. A writer's token is from before its wait."
+  [{:keys [key writes] :as hold}]
+  (if (writer? key)
+    (when-let [revisions (seq (keep :revision writes))]
+      [(apply min revisions) (apply max revisions) key])
+    (semaphore/effects hold)))
+
+(defn- simultaneous
+  "Returns the groups of grants that their clients considered alive at the same time."
+  [holds]
+  (spans/crowds 1 (map exclusion/certain-time (filter exclusion/confirmed? holds))))
+
+(defn- anomalies
+  "A writer must be alone, in both real-time and revision order, and its fencing token must be as that of a lock."
+  [{:keys [holds]}]
+  (assoc (lock/anomalies {:holds (filter (comp writer? :key) holds)})
+         :writer-not-alone (filter #(some writer? %) (simultaneous holds))
+         :writer-effects-overlap (filter #(some writer? %) (spans/crowds 1 (keep effects holds)))))
+
+(defn check-read-write-lock
+  "Checks the history of a read-write lock. The result is unknown unless readers shared it and a writer held it."
+  [_test history]
+  (let [holds (filter exclusion/confirmed? (history/completions history))
+        figures {:shared (count (simultaneous (remove (comp writer? :key) holds)))
+                 :writers (count (filter (comp writer? :key) holds))}]
+    (-> (exclusion/check (assoc settings :permits Long/MAX_VALUE) anomalies history)
+        (merge figures)
+        (update :valid? #(if (and % (some zero? (vals figures))) :unknown %)))))
+
+(defn workload
+  "Returns the workload."
+  [opts]
+  (holding/workload (assoc settings :check check-read-write-lock :granted entries :entries entries :read? read?) opts))

@@ -1,0 +1,34 @@
+(ns jepsen.balsa.read-write-lock-test
+  "Small histories of a read-write lock, each with its verdict."
+  (:require [clojure.test :refer [are deftest]]
+            [jepsen.balsa.histories :refer [in-turn]]
+            [jepsen.balsa.recipes.read-write-lock :as read-write-lock]))
+
+(defn- writer
+  "Held the lock between two times, and wrote at the revisions. For nil, it had lost the lock, and the write was rejected."
+  [token [got gave] & revisions]
+  [:ok :hold {} {:key token, :asked got, :got got, :gave gave
+                 :writes (for [revision revisions]
+                           {:type :ok, :asked gave, :answered gave, :alive? (some? revision), :revision revision})}])
+
+(defn- reader
+  "The same, for a reader that registered at a revision."
+  [revision & more]
+  (apply writer (format "rwlocks/index/%020d" revision) more))
+
+(def ^:private sharing [(reader 1 [0 5] 3 nil) (reader 2 [1 6] 4)])
+
+(deftest verdicts
+  (are [found ops] (= found (let [verdict (read-write-lock/check-read-write-lock {} (apply in-turn ops))]
+                              (or (:valid? verdict) (set (filter #(vector? (verdict %)) (keys verdict))))))
+    :unknown sharing
+    :unknown [(reader 1 [0 5] 3 nil) (writer 5 [7 8] 6)]
+    true (conj sharing (writer 5 [7 8] 6))
+    ;; The writer queued while the reader was still at work.
+    true (conj sharing (reader 10 [10 12] 12) (writer 11 [13 14] 13))
+
+    #{:writer-not-alone} (conj sharing (writer 5 [4 8] 6))
+    #{:writer-not-alone} (conj sharing (writer 5 [7 10] 6) (writer 7 [8 9] 8))
+    #{:writer-effects-overlap} (conj sharing (reader 10 [10 12] 13) (writer 11 [13 14] 12))
+    #{:writer-effects-overlap} (conj sharing (writer 10 [10 12] 11 13) (reader 12 [13 14] 14))
+    #{:late-writes :token-decreased} (conj sharing (writer 11 [10 12] 12) (writer 10 [13 14] 13))))

@@ -1,0 +1,70 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps by which a semaphore or a read-write lock grants permits in order. A caller queues for {@code lock}, and
+ * holds it only until it has stored its permit as a key with a separate lease.
+ */
+record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    /**
+     * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that no
+     * permit is available. This method therefore keeps waiting after the timeout while the queue is advancing.
+     *
+     * @param checkAvailable runs repeatedly after the timeout, and throws if no permit is available
+     */
+    Held awaitHead(Waiter waiter, CompletableFuture<Held> queued, Runnable checkAvailable) {
+        waiter.wakeOn(queued);
+        waiter.await(queued::isDone, waiter.limit().left());
+        long head = -1;
+        TimeLimit stalled = new TimeLimit(calls.options().deadline());
+        while (!queued.isDone()) {
+            checkAvailable.run();
+            if (waiter.await(queued::isDone, POLL)) {
+                break;
+            }
+            long current = head(waiter).map(Holder::fence).orElse(0L);
+            if (current > head) {
+                head = current;
+                stalled = new TimeLimit(calls.options().deadline());
+            } else if (stalled.isExpired()) {
+                throw new NotAppliedException(
+                        "lock_held",
+                        permits.recipe() + ": no permit within " + waiter.limit()
+                                + ": an earlier waiter blocks the queue");
+            }
+        }
+        return waiter.get(queued);
+    }
+
+    Optional<Holder> head(Waiter waiter) {
+        return waiter.retry(() -> lock.requestHolder(waiter.linearizable()));
+    }
+
+    /**
+     * Stores a permit, or returns null if its lease was lost. The write is fenced, so it cannot take effect after the
+     * next caller has reached the head. If its outcome is unknown, revoking the lease removes or prevents the key.
+     */
+    @Nullable
+    Permit take(Waiter waiter, Held first) {
+        RenewingLease lease = waiter.lease(lock.ttl()).forLock(lock.name());
+        Permit permit = null;
+        try {
+            Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));
+            permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
+            return permit;
+        } finally {
+            if (permit == null) {
+                lease.close();
+            }
+        }
+    }
+
+    private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}
+}

@@ -1,0 +1,174 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.call.Futures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link CachedPrefix} with decoded values, for example for configuration. This class is thread-safe. All readers
+ * share the decoded objects, so they must not modify them.
+ *
+ * <p>A value that cannot be decoded is logged and reported to {@link TypedListener#undecodable}. Its key keeps the last
+ * value that this cache could decode, or stays absent, so {@link TypedValue#value} never throws. The other changes of
+ * the same transaction are applied.
+ *
+ * @param <T> the type of the values
+ */
+public final class TypedCache<T> implements AutoCloseable {
+    private final CachedPrefix raw;
+    private final Decoded<T> decoded;
+
+    private TypedCache(CachedPrefix raw, Decoded<T> decoded) {
+        this.raw = raw;
+        this.decoded = decoded;
+    }
+
+    /**
+     * Creates a cache with fixed contents, for tests.
+     *
+     * @param <T> the type of the values
+     * @param items the entries to cache
+     * @param codec the codec for the values
+     * @return the cache
+     */
+    public static <T> TypedCache<T> of(Collection<KeyValue> items, Codec<T> codec) {
+        CachedPrefix raw = CachedPrefix.of(items);
+        Decoded<T> decoded = new Decoded<>(Objects.requireNonNull(codec, "codec is null"));
+        decoded.prepare(items.stream().map(Change::put).toList()).run();
+        return new TypedCache<>(raw, decoded);
+    }
+
+    static <T> CompletableFuture<TypedCache<T>> open(
+            Watches watches, Watched prefix, Duration deadline, Codec<T> codec) {
+        Decoded<T> decoded = new Decoded<>(codec);
+        CompletableFuture<CachedPrefix> loaded = CachedPrefix.open(watches, prefix, deadline, decoded);
+        CompletableFuture<TypedCache<T>> result = Futures.map(loaded, raw -> new TypedCache<>(raw, decoded));
+        var unused = result.whenComplete((cache, failure) -> {
+            if (failure != null) {
+                // A cancellation can come too late to stop the loading.
+                var unusedToo = loaded.thenAccept(CachedPrefix::close);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Looks up a key in the cache.
+     *
+     * @param key the key
+     * @return the entry, or empty if the key does not exist, is outside the prefix, or has had no decodable value
+     */
+    public Optional<TypedValue<T>> get(String key) {
+        return get(Key.of(key));
+    }
+
+    /**
+     * Looks up a key in the cache.
+     *
+     * @param key the key
+     * @return the entry, or empty if the key does not exist, is outside the prefix, or has had no decodable value
+     */
+    public Optional<TypedValue<T>> get(Key key) {
+        return raw.read(() -> Optional.ofNullable(decoded.entries.get(key)));
+    }
+
+    /** {@return an immutable snapshot of all cached entries at one revision, sorted by key} */
+    public NavigableMap<Key, TypedValue<T>> snapshot() {
+        return raw.read(decoded::snapshot);
+    }
+
+    /**
+     * Reports the current entries and then each change, as described for {@link CachedPrefix#onChange}.
+     * {@link TypedChange#previous} is empty if the replaced value cannot be decoded.
+     *
+     * @param listener the listener to notify
+     * @return a handle that removes the listener; closing the cache also removes it
+     * @throws NotAppliedException with the code {@code closed} if the cache has stopped
+     */
+    public Watch onChange(TypedListener<T> listener) {
+        Objects.requireNonNull(listener, "listener is null");
+        return raw.onChange(new DecodingListener<>(decoded.codec, listener, /* omitsUndecodablePrevious= */ true));
+    }
+
+    /** {@return the store revision up to which all changes are included in the cache} */
+    public long revision() {
+        return raw.revision();
+    }
+
+    /**
+     * Waits until the cache has reached a revision, as described for {@link CachedPrefix#await}.
+     *
+     * @param wanted the revision to wait for, such as the {@link PutResult#modRevision} of a write
+     * @param timeMax the maximum time to wait
+     * @return true if the revision was reached, or false if the wait timed out or the cache was closed
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public boolean await(long wanted, Duration timeMax) throws InterruptedException {
+        return raw.await(wanted, timeMax);
+    }
+
+    /** {@return the time since the last update or confirmation; see {@link CachedPrefix#staleFor}} */
+    public Duration staleFor() {
+        return raw.staleFor();
+    }
+
+    /** Stops updating the cache and notifying its listeners. Its contents remain readable. */
+    @Override
+    public void close() {
+        raw.close();
+    }
+
+    /** The decoded entries, which the lock of the underlying cache guards. */
+    private static final class Decoded<T> implements CachedPrefix.View {
+        private final Codec<T> codec;
+        private final NavigableMap<Key, TypedValue<T>> entries = new TreeMap<>();
+        /** Volatile, because concurrent readers set it. */
+        private volatile @Nullable NavigableMap<Key, TypedValue<T>> cachedSnapshot;
+
+        Decoded(Codec<T> codec) {
+            this.codec = codec;
+        }
+
+        @Override
+        public Runnable prepare(List<Change> changes) {
+            List<Runnable> updates = new ArrayList<>();
+            for (Change change : changes) {
+                if (change.now().isEmpty()) {
+                    updates.add(() -> entries.remove(change.key()));
+                    continue;
+                }
+                TypedValue<T> value = TypedValue.of(change.now().orElseThrow(), codec);
+                UndecodableException failure = value.failure();
+                if (failure == null) {
+                    updates.add(() -> entries.put(change.key(), value));
+                } else {
+                    Logger.getLogger(BalsaClient.class.getName())
+                            .warning("a cache ignored a value: " + failure.getMessage());
+                }
+            }
+            return () -> {
+                cachedSnapshot = null;
+                updates.forEach(Runnable::run);
+            };
+        }
+
+        NavigableMap<Key, TypedValue<T>> snapshot() {
+            NavigableMap<Key, TypedValue<T>> known = cachedSnapshot;
+            if (known == null) {
+                known = Collections.unmodifiableNavigableMap(new TreeMap<>(entries));
+                cachedSnapshot = known;
+            }
+            return known;
+        }
+    }
+}
