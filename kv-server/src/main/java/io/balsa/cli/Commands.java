@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import static java.util.Map.entry;
+
 import io.balsa.cli.admin.BackupCommand;
 import io.balsa.cli.admin.ElectionsCommand;
 import io.balsa.cli.admin.LeaderCommand;
@@ -25,15 +27,19 @@ import io.balsa.cli.keys.WatchCommand;
 import io.balsa.cli.lease.ElectCommand;
 import io.balsa.cli.lease.LeaseCommand;
 import io.balsa.cli.lease.LockCommand;
+import io.balsa.cli.lease.LocksCommand;
 import io.balsa.cli.transfer.ExportCommand;
 import io.balsa.cli.transfer.ImportCommand;
 import io.balsa.cli.verify.VerifyCommand;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
  * The subcommands by name, in the order of the help. Reading the annotations of all commands would take most of a short
@@ -43,42 +49,85 @@ final class Commands {
     private static final String HELP = "help";
 
     private final Map<String, Class<?>> byName = new LinkedHashMap<>();
+    private final Map<String, List<String>> namesByHeading = new LinkedHashMap<>();
 
     Commands(Map<String, Class<?>> more) {
-        byName.put("get", GetCommand.class);
-        byName.put("put", PutCommand.class);
-        byName.put("del", DelCommand.class);
-        byName.put("list", ListCommand.class);
-        byName.put("count", CountCommand.class);
-        byName.put("txn", TxnCommand.class);
-        byName.put("watch", WatchCommand.class);
-        byName.put("versions", VersionsCommand.class);
-        byName.put("diff", DiffCommand.class);
-        byName.put("rollback", RollbackCommand.class);
-        byName.put("history", HistoryCommand.class);
-        byName.put("lease", LeaseCommand.class);
-        byName.put("lock", LockCommand.class);
-        byName.put("elect", ElectCommand.class);
-        byName.put("status", StatusCommand.class);
-        byName.put("elections", ElectionsCommand.class);
-        byName.put("member", MemberCommand.class);
-        byName.put("leader", LeaderCommand.class);
-        byName.put("access", AccessCommand.class);
-        byName.put("role", RoleCommand.class);
-        byName.put("user", UserCommand.class);
-        byName.put("token", TokenCommand.class);
-        byName.put("backup", BackupCommand.class);
-        byName.put("export", ExportCommand.class);
-        byName.put("import", ImportCommand.class);
-        byName.put("cert", CertCommand.class);
-        byName.put("bench", BenchCommand.class);
-        byName.put("verify", VerifyCommand.class);
-        byName.putAll(more);
-        byName.put(HELP, CommandLine.HelpCommand.class);
+        group(
+                "Keys",
+                List.of(
+                        entry("get", GetCommand.class),
+                        entry("put", PutCommand.class),
+                        entry("del", DelCommand.class),
+                        entry("list", ListCommand.class),
+                        entry("count", CountCommand.class),
+                        entry("txn", TxnCommand.class),
+                        entry("watch", WatchCommand.class)));
+        group(
+                "Locks, leader election and leases",
+                List.of(
+                        entry("lock", LockCommand.class),
+                        entry("elect", ElectCommand.class),
+                        entry("locks", LocksCommand.class),
+                        entry("lease", LeaseCommand.class)));
+        group(
+                "History",
+                List.of(
+                        entry("versions", VersionsCommand.class),
+                        entry("diff", DiffCommand.class),
+                        entry("rollback", RollbackCommand.class),
+                        entry("history", HistoryCommand.class)));
+        group(
+                "Backup and migration",
+                List.of(
+                        entry("backup", BackupCommand.class),
+                        entry("export", ExportCommand.class),
+                        entry("import", ImportCommand.class)));
+        group(
+                "Cluster",
+                List.of(
+                        entry("status", StatusCommand.class),
+                        entry("elections", ElectionsCommand.class),
+                        entry("member", MemberCommand.class),
+                        entry("leader", LeaderCommand.class)));
+        group(
+                "Security",
+                List.of(
+                        entry("access", AccessCommand.class),
+                        entry("role", RoleCommand.class),
+                        entry("user", UserCommand.class),
+                        entry("token", TokenCommand.class),
+                        entry("cert", CertCommand.class)));
+        group("Running and repairing a server", more.entrySet());
+        group(
+                "Tools",
+                List.of(
+                        entry("bench", BenchCommand.class),
+                        entry("verify", VerifyCommand.class),
+                        entry(HELP, CommandLine.HelpCommand.class)));
+    }
+
+    private void group(String heading, Collection<Map.Entry<String, Class<?>>> commands) {
+        commands.forEach(command -> byName.put(command.getKey(), command.getValue()));
+        namesByHeading.put(heading, commands.stream().map(Map.Entry::getKey).toList());
     }
 
     void addTo(CommandLine balsa) {
         byName.values().forEach(balsa::addSubcommand);
+        balsa.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        balsa.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, this::groupedList);
+    }
+
+    private String groupedList(Help help) {
+        StringBuilder text = new StringBuilder();
+        namesByHeading.forEach((heading, names) -> {
+            Map<String, Help> commands = new LinkedHashMap<>(help.subcommands());
+            commands.values()
+                    .removeIf(command -> !names.contains(command.commandSpec().name()));
+            if (!commands.isEmpty()) {
+                text.append(help.createHeading("%n%s:%n", heading)).append(help.commandList(commands));
+            }
+        });
+        return text.toString();
     }
 
     /**

@@ -40,6 +40,8 @@ final class Suggestions {
             entry("auth", "access status"),
             entry("auth enable", "access on"),
             entry("auth disable", "access off"),
+            entry("holder", "locks NAME"),
+            entry("leaders", "locks"),
             entry("agent", "server"),
             entry("lease timetolive", "lease get ID"),
             entry("user add", "user set"),

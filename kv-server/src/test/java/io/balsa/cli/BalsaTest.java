@@ -98,6 +98,8 @@ final class BalsaTest {
             {"del", "k", "--prefix", "a"},
             {"del", "--prefix", ""},
             {"del", "--prefix", "a", "--if-revision", "5"},
+            {"del", "k", "--non-atomic"},
+            {"locks", "job", "--prefix", "a"},
             {"list", "--limit", "0"},
             {"elections", "--limit", "1001"},
             {"elections", "x"},
@@ -187,5 +189,22 @@ final class BalsaTest {
                     .as(first)
                     .isEqualTo(all.getUsageMessage());
         }
+    }
+
+    @Test
+    void helpListsEachCommandOnceUnderItsPurpose() {
+        CommandLine balsa = Main.commandLine();
+        String help = balsa.getUsageMessage(CommandLine.Help.Ansi.OFF);
+        balsa.getSubcommands().keySet().forEach(name -> assertThat(help).containsOnlyOnce("\n  " + name + " "));
+        assertThat(help)
+                .containsSubsequence(
+                        "\nKeys:",
+                        "\n  get ",
+                        "\nLocks,",
+                        "\n  locks ",
+                        "\nCluster:",
+                        "\n  elections ",
+                        "a server:",
+                        "\n  doctor ");
     }
 }

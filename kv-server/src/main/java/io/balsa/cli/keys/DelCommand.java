@@ -4,9 +4,13 @@ import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Progress;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +35,13 @@ import picocli.CommandLine.Spec;
             "  balsa del greeting",
             "  balsa del greeting --if-revision 57",
             "  balsa del --prefix sessions/ --dry-run",
-            "  balsa del --prefix sessions/"
+            "  balsa del --prefix sessions/",
+            "  balsa del --prefix events/ --non-atomic"
         })
 public final class DelCommand implements Callable<Integer> {
+    /** The servers' {@code keyBytes} limit. A longer prefix is also rejected as too large. */
+    private static final int KEY_BYTES_MAX = 4_096;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -46,8 +54,17 @@ public final class DelCommand implements Callable<Integer> {
     @Parameters(paramLabel = "KEY", arity = "0..1", description = "Key to delete.")
     private @Nullable String key;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Delete all keys with this prefix.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "Delete all keys with this prefix atomically, if there are at most 10,000.")
     private @Nullable String prefix;
+
+    @Option(
+            names = "--non-atomic",
+            description = "If the prefix has too many keys for one request, delete them in several transactions,"
+                    + " and show the progress. Keys that are written meanwhile may remain. Needs the read permission.")
+    private boolean nonAtomic;
 
     @Option(names = "--if-revision", paramLabel = "N", description = "Delete only if the key's modRevision is N.")
     private @Nullable Long revision;
@@ -72,16 +89,53 @@ public final class DelCommand implements Callable<Integer> {
         if (revision != null && revision < 1) {
             throw new IllegalArgumentException("--if-revision must be at least 1");
         }
-        long deleted;
+        if (nonAtomic && prefix == null) {
+            throw new IllegalArgumentException("--non-atomic requires --prefix");
+        }
         try (BalsaClient client = options.open()) {
             if (dryRun) {
                 DeletePreview preview = new DeletePreview(client, line.getOut(), line.getErr(), options.json());
                 return prefix != null
-                        ? preview.prefix(Key.of(prefix))
+                        ? preview.prefix(Key.of(prefix), nonAtomic)
                         : preview.key(Key.of(Objects.requireNonNull(key)), revision);
             }
-            deleted = delete(client);
+            try {
+                return report(line, delete(client));
+            } catch (NotAppliedException rejected) {
+                if (prefix == null
+                        || !rejected.code().equals("too_large")
+                        || Key.of(prefix).bytes().length > KEY_BYTES_MAX) {
+                    throw rejected;
+                }
+                if (nonAtomic) {
+                    return deleteInBatches(line, client, Key.of(prefix));
+                }
+                line.getErr().println("balsa: " + ExitCodes.oneLine(rejected.getMessage()) + DeletePreview.ADVICE);
+                return ExitCodes.NOT_APPLIED;
+            }
         }
+    }
+
+    private int deleteInBatches(CommandLine line, BalsaClient client, Key large) throws IOException {
+        BatchedDelete batches = new BatchedDelete(client, fence.options(), line.getErr());
+        try {
+            batches.run(large);
+        } catch (BalsaException failure) {
+            if (batches.deleted() == 0) {
+                throw failure;
+            }
+            line.getErr()
+                    .println(
+                            "balsa: the delete is incomplete: " + ExitCodes.oneLine(failure.getMessage()) + "; deleted "
+                                    + (failure instanceof UnknownOutcomeException ? "at least " : "")
+                                    + Progress.keys(batches.deleted())
+                                    + "; run the command again to delete the rest");
+            return ExitCodes.of(failure);
+        }
+        return report(line, batches.deleted());
+    }
+
+    private int report(CommandLine line, long deleted) throws IOException {
         if (options.json()) {
             Json.line(line.getOut(), json -> json.writeNumberField("deleted", deleted));
         } else if (prefix != null || deleted > 0) {

@@ -18,9 +18,11 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
     /** The servers' {@code deletedKeys} limit. */
     static final int KEYS_MAX = 10_000;
 
+    static final String ADVICE = "; add --non-atomic to delete the keys in several transactions";
+
     private static final int PAGE_SIZE = 1_000;
 
-    int prefix(Key prefix) throws IOException {
+    int prefix(Key prefix, boolean nonAtomic) throws IOException {
         Iterator<KeyValue> keys = client.list(
                         ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE))
                 .iterator();
@@ -28,9 +30,9 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
         for (; !out.checkError() && keys.hasNext(); count++) {
             print(keys.next());
         }
-        if (count > KEYS_MAX) {
+        if (count > KEYS_MAX && !nonAtomic) {
             err.println("balsa: the delete would be rejected: " + count + " keys match, and the limit is " + KEYS_MAX
-                    + "; use longer prefixes");
+                    + ADVICE);
             return ExitCodes.NOT_APPLIED;
         }
         printTotal(count);

@@ -80,11 +80,9 @@ public final class LeaseCommand {
         @Override
         protected int call(BalsaClient client) throws IOException {
             LeaseInfo info = client.leaseInfo(lease);
-            // The servers' lease clock advances in steps, so the remaining time can exceed the TTL. Never show more
-            // than the TTL.
-            Duration left = info.remaining().compareTo(info.ttl()) > 0 ? info.ttl() : info.remaining();
             print(
-                    "expires in " + seconds(left) + " (TTL " + seconds(info.ttl()) + "), with " + keys(info.keys()),
+                    "expires in " + remaining(info.remaining(), info.ttl()) + " (TTL " + seconds(info.ttl())
+                            + "), with " + keys(info.keys()),
                     json -> describe(json, info));
             return ExitCodes.OK;
         }
@@ -209,8 +207,13 @@ public final class LeaseCommand {
         return HexFormat.of().toHexDigits(id);
     }
 
-    private static String seconds(Duration time) {
+    static String seconds(Duration time) {
         return (time.toMillis() + 999) / 1_000 + "s";
+    }
+
+    /** Formats a remaining time. It is capped, because the servers' lease clock advances in steps and can exceed the TTL. */
+    static String remaining(Duration remaining, Duration ttl) {
+        return seconds(remaining.compareTo(ttl) > 0 ? ttl : remaining);
     }
 
     private static String keys(long count) {

@@ -2,6 +2,7 @@ package io.balsa.cli.transfer;
 
 import io.balsa.backup.BackupReader;
 import io.balsa.cli.support.BackupArgument;
+import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Key;

@@ -1,6 +1,7 @@
 package io.balsa.cli.transfer;
 
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.cli.support.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

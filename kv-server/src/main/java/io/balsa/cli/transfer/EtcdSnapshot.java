@@ -3,6 +3,7 @@ package io.balsa.cli.transfer;
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.etcd.EtcdKey;
 import io.balsa.cli.etcd.KeyPages;
+import io.balsa.cli.support.Progress;
 import io.balsa.cli.transfer.MigrationReport.Kind;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;

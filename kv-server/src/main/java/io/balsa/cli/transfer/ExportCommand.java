@@ -4,6 +4,7 @@ import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.OutputArgument;
+import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.Revision;
 import io.balsa.cli.support.StandardStreams;

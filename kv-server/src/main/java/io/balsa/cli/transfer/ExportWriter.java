@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Progress;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.balsa.api.keys.KeyService;
+import io.balsa.cli.support.Progress;
 import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Key;
 import io.balsa.text.TextFile;

@@ -3,6 +3,7 @@ package io.balsa.cli.transfer;
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.etcd.GatewayException;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Progress;
 import io.balsa.cli.transfer.MigrationReport.Kind;
 import io.balsa.client.Access;
 import io.balsa.client.BalsaClient;

@@ -4,6 +4,7 @@ import io.balsa.cli.etcd.EtcdKey;
 import io.balsa.cli.etcd.KeyPages;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.Table;
 import io.balsa.client.Key;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.support.Progress;
 import io.balsa.client.ListQuery;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;

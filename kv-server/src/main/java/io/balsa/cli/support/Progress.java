@@ -1,36 +1,36 @@
-package io.balsa.cli.transfer;
+package io.balsa.cli.support;
 
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Prints a line of progress every few seconds, so a short transfer prints none. */
-final class Progress {
+/** Prints a line of progress every few seconds, so a short command prints none. */
+public final class Progress {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final PrintWriter err;
     private long printedAtNanos = System.nanoTime();
 
-    Progress(PrintWriter err) {
+    public Progress(PrintWriter err) {
         this.err = err;
     }
 
     /** Returns a count with its unit, such as "1 key" or "2,500 keys". */
-    static String keys(long count) {
+    public static String keys(long count) {
         return number(count) + (count == 1 ? " key" : " keys");
     }
 
-    static String number(long count) {
+    public static String number(long count) {
         return String.format(Locale.ROOT, "%,d", count);
     }
 
-    void update(String label, long done) {
+    public void update(String label, long done) {
         if (isDue()) {
             err.println(label + ": " + number(done));
         }
     }
 
-    void update(String label, long done, long total) {
+    public void update(String label, long done, long total) {
         if (isDue()) {
             err.println(label + ": " + number(done) + " of " + number(total) + " (" + done * 100 / total + "%)");
         }

@@ -1,0 +1,141 @@
+package io.balsa.cli.lease;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Holder;
+import io.balsa.client.LockInfo;
+import io.balsa.client.LockPage;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa locks}. */
+@Command(
+        name = "locks",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Show the holder and the waiters of a lock or election, or list all of them.",
+            "Exits with 1 if the named one has no holder. With --output json, prints one JSON object per lock."
+                    + " A fencing token is also the ID of its lease. Locks of the etcd port are keys, and are not shown."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {"  balsa locks", "  balsa locks scheduler", "  balsa locks scheduler -o json | jq -r .value"})
+public final class LocksCommand extends ClientCommand {
+    private static final int LISTED_VALUE_CHARS_MAX = 80;
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "Lock or election to show, with up to 1,000 waiters. A list includes up to 10 for each.")
+    private @Nullable String name;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "List only the names with this prefix.")
+    private @Nullable String prefix;
+
+    @Override
+    protected int call(BalsaClient client) throws IOException {
+        if (name == null) {
+            list(client, prefix == null ? "" : prefix);
+            return ExitCodes.OK;
+        }
+        if (prefix != null) {
+            throw new IllegalArgumentException("specify either a name or --prefix");
+        }
+        LockInfo lock = client.lock(name).info().orElse(null);
+        if (lock == null) {
+            line().getErr().println("balsa: no holder: " + ExitCodes.oneLine(name));
+            return ExitCodes.NOT_FOUND;
+        }
+        if (json()) {
+            printJson(lock);
+        } else {
+            printQueue(lock);
+        }
+        return ExitCodes.OK;
+    }
+
+    private void list(BalsaClient client, String names) throws IOException {
+        Table table = new Table("NAME", "FENCE", "TTL", "REMAINING", "WAITERS", "VALUE");
+        String cursor = null;
+        do {
+            LockPage page = client.listLocks(names, cursor);
+            for (LockInfo lock : page.items()) {
+                Holder holder = lock.holder();
+                if (json()) {
+                    printJson(lock);
+                } else {
+                    table.row(
+                            holder.name(),
+                            Long.toString(holder.fence()),
+                            LeaseCommand.seconds(holder.ttl()),
+                            LeaseCommand.remaining(holder.remaining(), holder.ttl()),
+                            lock.queue().size() + (lock.queueIsLonger() ? "+" : ""),
+                            Table.cell(orDash(holder.value()), LISTED_VALUE_CHARS_MAX));
+                }
+            }
+            cursor = page.cursor();
+        } while (cursor != null && !line().getOut().checkError());
+        if (!json()) {
+            table.print(line().getOut());
+        }
+    }
+
+    private void printQueue(LockInfo lock) {
+        Table table = new Table("STATE", "FENCE", "TTL", "REMAINING", "VALUE");
+        Holder holder = lock.holder();
+        table.row(cells("holder", holder.fence(), holder.value(), holder.ttl(), holder.remaining()));
+        for (LockInfo.QueueEntry waiter : lock.queue()) {
+            table.row(cells("waiting", waiter.lease(), waiter.value(), waiter.ttl(), waiter.remaining()));
+        }
+        table.print(line().getOut());
+        if (lock.queueIsLonger()) {
+            line().getOut().println("further waiters are not shown");
+        }
+    }
+
+    private static String[] cells(String state, long fence, String value, Duration ttl, Duration remaining) {
+        return new String[] {
+            state,
+            Long.toString(fence),
+            LeaseCommand.seconds(ttl),
+            LeaseCommand.remaining(remaining, ttl),
+            orDash(value)
+        };
+    }
+
+    private static String orDash(String value) {
+        return value.isEmpty() ? "-" : value;
+    }
+
+    private void printJson(LockInfo lock) throws IOException {
+        Json.line(line().getOut(), json -> {
+            Holder holder = lock.holder();
+            json.writeStringField("name", holder.name());
+            json.writeNumberField("fence", holder.fence());
+            describe(json, holder.value(), holder.ttl(), holder.remaining());
+            json.writeArrayFieldStart("queue");
+            for (LockInfo.QueueEntry waiter : lock.queue()) {
+                json.writeStartObject();
+                json.writeNumberField("lease", waiter.lease());
+                describe(json, waiter.value(), waiter.ttl(), waiter.remaining());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeBooleanField("queueIsLonger", lock.queueIsLonger());
+        });
+    }
+
+    private static void describe(JsonGenerator json, String value, Duration ttl, Duration remaining)
+            throws IOException {
+        json.writeStringField("value", value);
+        json.writeNumberField("ttlMillis", ttl.toMillis());
+        json.writeNumberField("remainingMillis", remaining.toMillis());
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.cli.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.Terminal;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code balsa locks}. */
+final class LocksCommandTest {
+    private static final String JOB =
+            "{\"name\":\"job\",\"fence\":57,\"value\":\"a:80\",\"ttlMillis\":15000,\"remainingMillis\":15010,"
+                    + "\"queue\":[{\"lease\":58,\"value\":\"b\\n\",\"ttlMillis\":5000,\"remainingMillis\":3200}],"
+                    + "\"queueIsLonger\":true}";
+    private static final String WEB =
+            "{\"name\":\"web\",\"fence\":60,\"value\":\"\",\"ttlMillis\":2000,\"remainingMillis\":900,"
+                    + "\"queue\":[],\"queueIsLonger\":false}";
+
+    @RegisterExtension
+    private final Terminal terminal = new Terminal();
+
+    @Test
+    void namedLockShowsItsHolderAndWaiters() {
+        terminal.respond(200, JOB);
+        assertThat(terminal.run("locks", "job")).isZero();
+        assertThat(terminal.run("locks", "job", "-o", "json")).isZero();
+        assertThat(terminal.out().lines())
+                .containsExactly(
+                        "STATE    FENCE  TTL  REMAINING  VALUE",
+                        "holder   57     15s  15s        a:80",
+                        "waiting  58     5s   4s         b\\n",
+                        "further waiters are not shown",
+                        JOB);
+        assertThat(terminal.requests()).containsOnly("GET /v1/locks/job?queue ");
+    }
+
+    @Test
+    void listIncludesAllPages() {
+        terminal.respond(200, "{\"items\":[" + WEB + "],\"more\":false}");
+        String firstPage = "{\"items\":[" + JOB + "],\"more\":true,\"cursor\":\"c\"}";
+        terminal.respondOnce(firstPage);
+        assertThat(terminal.run("locks")).isZero();
+        terminal.respondOnce(firstPage);
+        assertThat(terminal.run("locks", "--prefix", "p", "-o", "json")).isZero();
+        assertThat(terminal.out().lines())
+                .containsExactly(
+                        "NAME  FENCE  TTL  REMAINING  WAITERS  VALUE",
+                        "job   57     15s  15s        1+       a:80",
+                        "web   60     2s   1s         0        -",
+                        JOB,
+                        WEB);
+        assertThat(terminal.requests())
+                .startsWith("GET /v1/locks?queue ")
+                .endsWith("GET /v1/locks?prefix=p&queue&cursor=c ");
+    }
+
+    @Test
+    void onlyANamedLockWithoutAHolderExitsWithOne() {
+        terminal.problem(404, "not_held", "not_applied");
+        assertThat(terminal.run("locks", "job", "-o", "json")).isEqualTo(1);
+        assertThat(terminal.err()).isEqualTo("balsa: no holder: job\n");
+        terminal.problem(403, "forbidden", "not_applied");
+        assertThat(terminal.run("locks", "job")).isEqualTo(4);
+        terminal.respond(200, "{\"items\":[],\"more\":false}");
+        assertThat(terminal.run("locks", "-o", "json")).isZero();
+        assertThat(terminal.out()).isEmpty();
+    }
+}
