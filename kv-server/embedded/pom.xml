@@ -27,6 +27,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the build order: PackServer copies the server into this jar. -->
     <dependency>
       <groupId>io.balsa</groupId>

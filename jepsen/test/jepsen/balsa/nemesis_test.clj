@@ -5,7 +5,8 @@
             [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis])
   (:import (io.balsa.testkit ServerProcess)
-           (java.io File)))
+           (java.io File)
+           (java.nio.file Files)))
 
 (defn- signal!
   "Sends a signal to the process."
@@ -13,15 +14,17 @@
   (shell/sh "sh" "-c" (str "kill " signal " " (.pid process))))
 
 (deftest a-process-is-stopped-until-it-goes-on
-  (let [process (.exec (Runtime/getRuntime) "sleep 600")
-        stopped? #(nemesis/stopped? (.pid process))]
-    (try
-      (is (not (stopped?)))
-      (signal! process "-STOP")
-      (is (nemesis/stops? (.pid process)))
-      (signal! process "-CONT")
-      (is (not (stopped?)))
-      (finally (.destroyForcibly process)))))
+  (if-not (Files/isReadable (.toPath (File. "/proc/self/stat")))
+    (println "SKIPPED: detecting a stopped process needs Linux's /proc")
+    (let [process (.exec (Runtime/getRuntime) "sleep 600")
+          stopped? #(nemesis/stopped? (.pid process))]
+      (try
+        (is (not (stopped?)))
+        (signal! process "-STOP")
+        (is (nemesis/stops? (.pid process)))
+        (signal! process "-CONT")
+        (is (not (stopped?)))
+        (finally (.destroyForcibly process))))))
 
 (deftest a-server-that-halts-just-before-a-signal-does-not-end-the-run
   (let [server (doto (ServerProcess. "n1" 0 ["true"] [] (.toPath (File. "/dev/null"))) .start .awaitExit)

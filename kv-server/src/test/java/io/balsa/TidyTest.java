@@ -346,6 +346,15 @@ class TidyTest {
     }
 
     @Test
+    void onlyPlatformIdentifiesTheOperatingSystem() throws IOException {
+        for (Path source : sources()) {
+            if (!source.endsWith("platform/Platform.java")) {
+                assertThat(Files.readString(source)).as("%s", source).doesNotContain("\"os.name\"", ".getOS()");
+            }
+        }
+    }
+
+    @Test
     void serverPackagesHaveNoCycles() {
         slices().matching("io.balsa.(**)")
                 .should()

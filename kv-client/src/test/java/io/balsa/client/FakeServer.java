@@ -168,11 +168,18 @@ final class FakeServer implements AutoCloseable {
         exchange.close();
     }
 
-    /** Returns a URL that refuses connections. Its port stays bound, so that no server of a concurrent test gets it. */
+    /**
+     * Returns a URL that refuses connections. An open connection holds its port, so that no server of a concurrent test gets
+     * it. If the port were only bound, macOS would ignore connections instead.
+     */
     static String refusedUrl() throws IOException {
         Socket socket = new Socket();
         REFUSING.add(socket);
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        try (ServerSocket peer = blackHole()) {
+            socket.connect(peer.getLocalSocketAddress());
+            REFUSING.add(peer.accept());
+        }
         return "http://127.0.0.1:" + socket.getLocalPort();
     }
 

@@ -8,13 +8,12 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import io.balsa.platform.FileModes;
 import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -123,15 +122,12 @@ public final class AuditLog implements AutoCloseable {
 
     /** Creates files that only the server's user and group can read. A log collector can join the group. */
     private static final class RestrictedFileAppender extends RollingFileAppender<AuditEntry> {
-        private static final FileAttribute<?> PERMISSIONS =
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
-
         @Override
         public void openFile(String name) throws IOException {
             Path path = Path.of(name).toAbsolutePath();
             if (Files.notExists(path)) {
                 Files.createDirectories(path.getParent());
-                Files.createFile(path, PERMISSIONS);
+                Files.createFile(path, FileModes.initial(path, "rw-r-----"));
             }
             super.openFile(name);
         }

@@ -1,14 +1,14 @@
 package io.balsa.launch;
 
 import io.balsa.cli.settings.Settings;
+import io.balsa.health.ControlGroup;
+import io.balsa.health.OpenFileLimit;
 import io.balsa.logging.Logging;
-import io.balsa.node.StorageException;
 import io.balsa.server.Host;
 import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.check.StartupReport;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.storage.datadir.Platform;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -57,12 +57,6 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try {
-            Platform.requireSupported();
-        } catch (StorageException unsupported) {
-            spec.commandLine().getErr().println("balsa: " + unsupported.getMessage());
-            return ServerRunner.EXIT_COULD_NOT_START;
-        }
         Logging.use(options.logFormat());
         if (MemoryLimits.ofThisJvm().allowsBufferPool()) {
             // Netty judges by the heap size alone, and would allocate a new buffer for every large read and write.
@@ -72,7 +66,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (options.isCheckOnly()) {
             return print(withMemoryCheck(config, check(config)));
         }
-        StartupCheck.log(withMemoryCheck(config, withUnknownVariables(new StartupReport())));
+        StartupCheck.log(withMemoryCheck(config, withUnknownVariables(openFilesCheck())));
         ServerRunner run = new ServerRunner(config, process());
         OutOfMemoryExit.install();
         // Install the signal handlers on another thread, so that they do not delay startup.
@@ -122,6 +116,15 @@ public final class ServerCommand implements Callable<Integer> {
                             + " MiB of direct memory, so the server may run out of memory",
                     "Lower it, or raise -XX:MaxDirectMemorySize.");
         }
+        return report;
+    }
+
+    /** Not part of {@link #check}, because a shell has another limit than the service. */
+    private static StartupReport openFilesCheck() {
+        StartupReport report = new StartupReport();
+        OpenFileLimit.of(new ControlGroup(Path.of("/"), "self"))
+                .flatMap(limit -> limit.finding("this process"))
+                .ifPresent(few -> report.warning(few.name(), few.where(), few.what(), few.mend()));
         return report;
     }
 

@@ -5,6 +5,7 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.logging.Logging;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
+import io.balsa.platform.Platform;
 import io.balsa.raft.NodeId;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.DiskSpace;
@@ -157,19 +158,21 @@ public final class ServerOptions {
 
     @Option(
             names = "--log-map-gb",
-            defaultValue = "64",
             paramLabel = "GIB",
             description = "Size of the memory map for the Raft log, which is also the"
-                    + " maximum size of the log. Default: ${DEFAULT-VALUE}")
-    private int logMapGib;
+                    + " maximum size of the log. Default: 64, or a quarter of a GiB on Windows")
+    private @Nullable Integer logMapGib;
 
     @Option(
             names = "--state-map-gb",
-            defaultValue = "256",
             paramLabel = "GIB",
             description = "Size of the memory map for the stored data, which is also the"
-                    + " maximum size of the data. Default: ${DEFAULT-VALUE}")
-    private int stateMapGib;
+                    + " maximum size of the data. Default: 256, or half a GiB on Windows")
+    private @Nullable Integer stateMapGib;
+
+    /** For {@code balsa-junit}: where maps take disk space, replaces their sizes so that all files fit in this size. */
+    @Option(names = "--test-disk-mb", hidden = true)
+    private @Nullable Integer testDiskMib;
 
     @Option(
             names = "--quota-mb",
@@ -347,12 +350,26 @@ public final class ServerOptions {
     private Store.Config store() {
         return new Store.Config(
                 scrub(),
-                new Store.MapBytes(gib("--log-map-gb", logMapGib), gib("--state-map-gb", stateMapGib)),
+                maps(),
                 space(),
                 within("--snapshot-mb-per-s", snapshotMibPerSecond, 1, 100_000) << 20,
                 writeBufferMib == null
                         ? MemoryLimits.ofThisJvm().writeBufferBytes()
                         : within("--write-buffer-mb", writeBufferMib, 0, 4096) << 20);
+    }
+
+    private Store.MapBytes maps() {
+        if (testDiskMib != null && Platform.CURRENT.allocatesMaps()) {
+            return Store.MapBytes.within(within("--test-disk-mb", testDiskMib, 100, 1 << 20));
+        }
+        return new Store.MapBytes(
+                logMapGib == null ? Store.MapBytes.DEFAULT.log() : gib("--log-map-gb", logMapGib),
+                stateMapGib == null ? Store.MapBytes.DEFAULT.state() : gib("--state-map-gb", stateMapGib));
+    }
+
+    /** Lowers a limit at its default value so that an allocated map, which is small, has space for garbage too. */
+    private static long suitedToMap(long bytes, long defaultBytes, long mapBytes) {
+        return bytes == defaultBytes && Platform.CURRENT.allocatesMaps() ? Math.min(bytes, mapBytes / 4) : bytes;
     }
 
     private boolean scrub() {
@@ -413,19 +430,23 @@ public final class ServerOptions {
     }
 
     private Compaction.Limits compaction() {
-        long bytesMax = within("--compact-mb", compactMib, 1, 1 << 20) << 20;
+        long bytesMax = suitedToMap(
+                within("--compact-mb", compactMib, 1, 1 << 20) << 20, Compaction.Limits.BYTES_DEFAULT, maps().log());
         return new Compaction.Limits(
                 within("--compact-entries", compactEntries, 1, Long.MAX_VALUE),
                 Math.min(bytesMax, Compaction.Limits.BYTES_MIN_DEFAULT),
                 bytesMax,
                 within("--compact-minutes", compactMinutes, 1, 1 << 30) * (60_000 / Timeouts.TICK_MILLIS),
                 within("--compact-tail", compactTail, 0, Long.MAX_VALUE),
-                Math.max(bytesMax, gib("--log-map-gb", logMapGib) / 2));
+                Math.max(bytesMax, maps().log() / 2));
     }
 
     private DiskSpace.Limits space() {
         return new DiskSpace.Limits(
-                within("--quota-mb", quotaMib, 1, 1 << 26) << 20,
+                suitedToMap(
+                        within("--quota-mb", quotaMib, 1, 1 << 26) << 20,
+                        ServerConfig.QUOTA_MIB_DEFAULT << 20,
+                        maps().state()),
                 within("--min-free-mb", minFreeMib, 0, 1 << 26) << 20);
     }
 

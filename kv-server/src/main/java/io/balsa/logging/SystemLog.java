@@ -1,5 +1,6 @@
 package io.balsa.logging;
 
+import io.balsa.platform.Platform;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
@@ -31,7 +32,9 @@ final class SystemLog extends LegacyAbstractLogger {
     }
 
     private boolean isEnabled(Level level) {
-        return level.getSeverity() >= Math.max(lowest.getSeverity(), limit.getSeverity()) && target.isLoggable(level);
+        // The limit hides the warnings that a test provokes. That about the platform is not one of them.
+        Level floor = limit == Level.ERROR && name.equals(Platform.class.getName()) ? Level.WARNING : limit;
+        return level.getSeverity() >= Math.max(lowest.getSeverity(), floor.getSeverity()) && target.isLoggable(level);
     }
 
     @Override

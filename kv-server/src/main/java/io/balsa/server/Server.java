@@ -349,6 +349,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void open() throws IOException, InterruptedException {
+        PlatformWarnings.log(config, store.mapBytes());
         leadership.start();
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
         closeStack
@@ -362,15 +363,17 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();
         TcpTransport transport = peers.transport();
+        listeners.release(listeners.raft());
         int raftPort = await(transport.start(), START_SECONDS_MAX);
         closeStack.closeLater(() -> await(transport.close(), STOP_SECONDS_MAX));
         AddressUpdater addressUpdater = new AddressUpdater(raftThread, peers::movedTo);
         addressUpdater.recordOwnAddress(config.id());
         http.serveWritesOn(transport.context());
+        listeners.release(listeners.http());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
-        await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
+        await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
         vitals.start(
                 vertx,
                 new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),

@@ -4,6 +4,7 @@ import io.balsa.journal.Election;
 import io.balsa.journal.ElectionCodec;
 import io.balsa.journal.ElectionJournal;
 import io.balsa.node.StorageException;
+import io.balsa.platform.Platform;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.Environments;
@@ -33,7 +34,7 @@ import org.lmdbjava.Txn;
  * waits. The journal is only diagnostic: a corrupt one is renamed, and the server continues if writing fails.
  */
 public final class LmdbJournal implements AutoCloseable {
-    private static final long MAP_BYTES = 64 << 20;
+    private static final long MAP_BYTES = Platform.CURRENT.allocatesMaps() ? 8 << 20 : 64 << 20;
     private static final int PENDING_MAX = 64;
     private static final long CLOSE_SECONDS_MAX = 5;
 

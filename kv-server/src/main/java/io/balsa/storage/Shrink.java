@@ -1,5 +1,7 @@
 package io.balsa.storage;
 
+import io.balsa.node.StorageException;
+import io.balsa.platform.Platform;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
@@ -56,6 +58,10 @@ public final class Shrink {
 
     /** @param afterStep called after each step, so that tests can simulate a crash there */
     static Result run(Path path, Runnable afterStep) throws IOException {
+        if (Platform.CURRENT.allocatesMaps()) {
+            throw new StorageException("shrink does not work on Windows, where each file has the size of its map;"
+                    + " lower or remove --log-map-gb and --state-map-gb instead");
+        }
         IncompleteMarker.check(path);
         try (DataDirectory directory = DataDirectory.openExisting(path)) {
             try {

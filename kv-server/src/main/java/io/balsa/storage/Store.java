@@ -6,6 +6,7 @@ import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
+import io.balsa.platform.Platform;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
@@ -17,6 +18,7 @@ import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.datadir.UnreadableFileException;
+import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.TailFile;
 import io.balsa.storage.state.BufferedState;
@@ -39,9 +41,41 @@ import org.jspecify.annotations.Nullable;
  * check. These parts are opened, closed and abandoned together.
  */
 public final class Store implements AutoCloseable {
-    /** The sizes of LMDB's memory maps in bytes. They reserve only address space, and limit the size of each file. */
+    /**
+     * The sizes of LMDB's memory maps in bytes, which limit the size of each file. They reserve only address space, unless the
+     * system {@linkplain Platform#allocatesMaps allocates them}.
+     */
     public record MapBytes(long log, long state) {
-        public static final MapBytes DEFAULT = new MapBytes(LmdbLog.MAP_BYTES_DEFAULT, BufferedState.MAP_BYTES_DEFAULT);
+        public static final MapBytes DEFAULT = Platform.CURRENT.allocatesMaps()
+                ? new MapBytes(256 << 20, 512 << 20)
+                : new MapBytes(LmdbLog.MAP_BYTES_DEFAULT, BufferedState.MAP_BYTES_DEFAULT);
+
+        /** The journal, the reserve, the write-ahead log and the small files. */
+        private static final long OTHER_FILES_MIB = 24;
+
+        /** The log must hold the overwrites of two checkpoints, each of up to eight memtables. */
+        private static final int TABLES_PER_MAP = 32;
+
+        /** Returns allocated maps with which a directory stays within {@code diskMib}, even while it receives a snapshot. */
+        public static MapBytes within(long diskMib) {
+            long bytes = ((diskMib - OTHER_FILES_MIB) / 3) << 20;
+            return new MapBytes(bytes, bytes);
+        }
+
+        /** Returns the defaults, or the sizes that the directory's server used if its files show larger ones. */
+        private static MapBytes of(DataDirectory directory) {
+            return new MapBytes(
+                    Math.max(
+                            DEFAULT.log,
+                            FileBlocks.allocatedBytes(directory.log().resolve(StoredState.FILE))),
+                    Math.max(
+                            DEFAULT.state,
+                            FileBlocks.allocatedBytes(directory.state().resolve(StoredState.FILE))));
+        }
+
+        private long tableBytes() {
+            return Math.min(BufferedState.TABLE_BYTES_DEFAULT, Math.min(log, state) / TABLES_PER_MAP);
+        }
     }
 
     /**
@@ -72,9 +106,6 @@ public final class Store implements AutoCloseable {
             return stores.stream().mapToLong(QuarantinedStore::bytes).sum();
         }
     }
-
-    private static final Config OFFLINE_CONFIG =
-            new Config(false, MapBytes.DEFAULT, new DiskSpace.Limits(Long.MAX_VALUE, 0), 1, 0);
 
     private final DataDirectory directory;
     private final LmdbLog log;
@@ -114,7 +145,8 @@ public final class Store implements AutoCloseable {
 
     /** Opens the store of a locked directory for a tool. Closing the store closes the directory. */
     public static Store openOffline(DataDirectory directory) {
-        return open(directory, OFFLINE_CONFIG, StoreObserver.NONE);
+        Config config = new Config(false, MapBytes.of(directory), new DiskSpace.Limits(Long.MAX_VALUE, 0), 1, 0);
+        return open(directory, config, StoreObserver.NONE);
     }
 
     public static Store openNew(Path path, String clusterId, NodeId node) {
@@ -133,7 +165,7 @@ public final class Store implements AutoCloseable {
             state = BufferedState.open(
                     directory,
                     config.mapBytes().state(),
-                    BufferedState.TABLE_BYTES_DEFAULT,
+                    config.mapBytes().tableBytes(),
                     config.writeBufferBytes(),
                     observer);
             return new Store(directory, log, state, config, observer);
@@ -183,6 +215,11 @@ public final class Store implements AutoCloseable {
                 new OpenFile(configured.resolve("log/data.mdb")),
                 new OpenFile(configured.resolve("log/tail")),
                 state.openFile());
+    }
+
+    /** Returns the actual sizes of the maps. Call it right after opening the store. */
+    public MapBytes mapBytes() {
+        return new MapBytes(log.mapBytes(), state.mapBytes());
     }
 
     public Storage log() {

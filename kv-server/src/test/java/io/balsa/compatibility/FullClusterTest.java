@@ -16,12 +16,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run nightly endurance} runs it. */
 @Tag("on-demand")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
 final class FullClusterTest {
     private static final int SIZE = 3;
 

@@ -10,10 +10,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run nightly endurance} runs them. */
 @Tag("on-demand")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
 final class FullServerTest {
     @Test
     @Timeout(600)

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * load and fault, but not the timing. {@code .ci/run endurance} runs it.
  */
 @Tag("on-demand")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
 final class StorageEnduranceTest {
     /** The proxy delays each block of up to 64 KiB, which limits the link to about 50 Mbit/s. */
     private static final long SLOW_LINK_MILLIS = 10;

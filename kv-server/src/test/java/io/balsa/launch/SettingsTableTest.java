@@ -47,6 +47,7 @@ final class SettingsTableTest {
     private static List<String> settings() {
         return new CommandLine(new ServerCommand())
                 .getCommandSpec().options().stream()
+                        .filter(option -> !option.hidden())
                         .map(OptionSpec::longestName)
                         .filter(name -> !NOT_SETTINGS.contains(name))
                         .toList();

@@ -221,6 +221,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/net/tcp")
     void portWithAFullAcceptBacklogIsDetectedAsInUse() throws Exception {
         List<Socket> waiting = new ArrayList<>();
         try (ServerSocket taken = listen(basePort)) {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** {@code balsa lock} and {@code balsa elect} with real servers, real commands and real signals. */
 @Tag("slow")
 @Timeout(300)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU env")
 final class LockCommandTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(90);
 
@@ -234,7 +235,6 @@ final class LockCommandTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
     void checkPassesDespiteBackgroundProcessesAndLeavesNone() throws Exception {
         String check = "cd '" + directory + "'; head -c 200000 /dev/zero >&2; sleep 120 & echo $! >>background;"
                 + " [ -e daemon ] || (setsid sh -c 'echo $$ >daemon; exec sleep 120' &);"

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +102,7 @@ final class RunServerTest {
 
     @Tag("slow")
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's rules for controlling terminals")
     void sighupStopsOnlyAServerWithATerminal() throws Exception {
         assumeTrue(Files.isExecutable(Path.of(PYTHON)), "needs python3");
         ServerProcess service = startInNewSession("service");

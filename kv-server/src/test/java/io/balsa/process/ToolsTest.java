@@ -27,12 +27,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code balsa doctor}, {@code bench} and {@code verify} against servers that run, some of them with a fault. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback addresses 127.0.0.2 and 127.0.0.3")
 final class ToolsTest {
     private static final int SIGINT = 130;
 

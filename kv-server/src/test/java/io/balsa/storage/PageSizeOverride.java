@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Runs a program with a preloaded C library that reports a different page size to LMDB. Real systems use 16 KiB
@@ -20,6 +21,7 @@ final class PageSizeOverride {
 
     /** Compiles the library into {@code directory}, or skips the test if that fails. */
     PageSizeOverride(Path directory) throws IOException, InterruptedException {
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs Linux, for LD_PRELOAD");
         library = directory.resolve("page-size.so");
         Path source = directory.resolve("page-size.c");
         try (InputStream lines = PageSizeOverride.class.getResourceAsStream("/storage/page-size.c")) {

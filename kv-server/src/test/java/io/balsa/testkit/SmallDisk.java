@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.condition.OS;
 
 /** A file system of a given size, in memory. Without the permission to mount it, the test is skipped. */
 public record SmallDisk(Path path) implements AutoCloseable {
     public static SmallDisk mount(Path path, int mebibytes) throws IOException {
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs Linux, for tmpfs");
         Files.createDirectories(path);
         assumeTrue(
                 run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", path.toString()), "needs root");

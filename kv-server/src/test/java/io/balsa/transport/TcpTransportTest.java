@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What is sent arrives, in order and whole, and what is lost is reported. */
 @Timeout(60)
@@ -172,6 +174,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a full backlog to ignore connections")
     void unreachablePeersDoNotDelayTheOthers() throws Exception {
         NodeId unresolvable = new NodeId(4);
         addresses.put(unresolvable, HostAndPort.create("no-such-host.invalid", 9));

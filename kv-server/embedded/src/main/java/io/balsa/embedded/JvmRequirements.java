@@ -10,15 +10,6 @@ final class JvmRequirements {
 
     private JvmRequirements() {}
 
-    static void checkOperatingSystem(String id) {
-        if (System.getProperty("os.name", "").startsWith("Windows")) {
-            throw new NodeFailedException(
-                    id
-                            + " cannot start: Balsa's server does not run on Windows; use WSL 2 (Windows Subsystem for Linux)",
-                    null);
-        }
-    }
-
     static void checkModules(String id) {
         List<String> missing = MODULES.stream()
                 .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())

@@ -246,7 +246,6 @@ public final class NodeBuilder {
      */
     public BalsaNode start() {
         String id = settings.id();
-        JvmRequirements.checkOperatingSystem(id);
         List<String> arguments = settings.arguments(memoryMib);
         List<String> aliases = settings.aliases();
         if (!aliases.isEmpty()) {

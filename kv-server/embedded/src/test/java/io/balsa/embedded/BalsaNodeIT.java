@@ -13,12 +13,10 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.NewMember;
 import io.balsa.client.UnauthenticatedException;
+import io.balsa.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,13 +69,8 @@ final class BalsaNodeIT {
         return node;
     }
 
-    /** A bound socket that never listens reserves the port, and still lets a server bind it. */
-    private String freeAddress() throws IOException {
-        Socket socket = new Socket();
-        opened.push(socket);
-        socket.setReuseAddress(true);
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        return "127.0.0.1:" + socket.getLocalPort();
+    private static String freeAddress() throws IOException {
+        return "127.0.0.1:" + Ports.free();
     }
 
     private static String value(BalsaNode node, String key) {

@@ -43,6 +43,9 @@ public final class TestCluster implements AutoCloseable {
     /** The memory budget of each server, large enough for the default limits of a standalone server. */
     private static final int MEMORY_MIB = 512;
 
+    /** The disk space for all servers, on a system that allocates their maps in advance. */
+    private static final int DISK_MIB = 1024;
+
     private final Duration electionTimeout;
     /** The time limit of {@link #leader}, and the deadline of {@link #client}. */
     private final Duration waitMax;
@@ -135,10 +138,6 @@ public final class TestCluster implements AutoCloseable {
     private static TestCluster start(int nodes, boolean etcd, Duration electionTimeout) {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
-        }
-        if (System.getProperty("os.name", "").startsWith("Windows")) {
-            throw new UnsupportedOperationException(
-                    "Balsa's server does not run on Windows; use WSL 2 (Windows Subsystem for Linux)");
         }
         if (electionTimeout.compareTo(ELECTION_TIMEOUT_MIN) < 0
                 || electionTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
@@ -290,6 +289,7 @@ public final class TestCluster implements AutoCloseable {
                 .setting("scrub", "never")
                 .setting("log-map-gb", "1")
                 .setting("state-map-gb", "1")
+                .setting("test-disk-mb", Integer.toString(DISK_MIB / httpPorts.size()))
                 .setting("min-free-mb", "0")
                 .start();
         running.put(node, server);

@@ -9,15 +9,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Simulates Windows through {@code os.name}, in another JVM because libraries cache that property. */
+/** Simulates Windows on ARM64 through system properties. {@code .ci/run nightly platforms} tests Windows on x64. */
 final class WindowsIT {
     @ParameterizedTest
     @ValueSource(strings = {"node", "cluster"})
-    void startFailsWithOneSentenceThatRecommendsWsl(String kind, @TempDir Path directory) throws Exception {
+    void startFailsWithOneSentenceThatRecommendsAnotherJdk(String kind, @TempDir Path directory) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home", ""), "bin", "java")
                                 .toString(),
                         "-Dos.name=Windows 11",
+                        "-Dos.arch=aarch64",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Start.class.getName(),
@@ -28,7 +29,7 @@ final class WindowsIT {
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(process.waitFor()).isZero();
-        assertThat(output).hasLineCount(1).contains("does not run on Windows; use WSL");
+        assertThat(output).hasLineCount(1).contains("no library for Windows on aarch64; use a JDK for x64");
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.cli.auth;
 
-import io.balsa.cli.support.FileModes;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.platform.FileModes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.balsa.cli.cert;
 
-import io.balsa.cli.support.FileModes;
 import io.balsa.client.internal.pem.CertifiedKey;
 import io.balsa.client.internal.pem.PemFile;
+import io.balsa.platform.FileModes;
 import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;

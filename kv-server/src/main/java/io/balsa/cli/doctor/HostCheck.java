@@ -2,18 +2,15 @@ package io.balsa.cli.doctor;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.health.ControlGroup;
+import io.balsa.health.OpenFileLimit;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /** Checks the memory, processors, open file limit and JDK available to a server. */
 final class HostCheck {
     private static final long MEMORY_MIN = 768L << 20;
-
-    /** The file descriptors needed for 12,000 client connections, plus files and peer connections. */
-    private static final int FILES_MIN = 13_000;
 
     private static final int LTS_INTERVAL = 4; // Every fourth Java release from 17 on has long-term support.
     private static final int OLDEST_LTS = 17;
@@ -48,48 +45,35 @@ final class HostCheck {
                     "little-memory",
                     "this machine",
                     "only " + (bytes >> 20) + " MiB of memory is available for the server's heap and the page cache",
-                    "Provide at least 768 MiB of memory. In a container, raise the memory limit (memory.max).");
+                    "Provide at least 768 MiB of memory. In a container, raise the memory limit (memory.max), also of any parent cgroup.");
         }
     }
 
     /** Checks the cgroup's CPU quota. A throttled leader pauses until the next period, which can cause an election. */
     private void processors(Diagnosis diagnosis) {
-        group.setting("cpu.max")
-                .map(line -> line.split(" ", -1))
-                .filter(parts -> parts.length == 2 && !parts[0].equals("max"))
-                .ifPresent(parts -> {
-                    double share = Double.parseDouble(parts[0]) / Double.parseDouble(parts[1]);
-                    diagnosis.fact("processors", String.format(Locale.ROOT, "%.2f (cgroup limit)", share));
-                    if (share < 1) {
-                        diagnosis.finding(
-                                "little-cpu",
-                                "this machine",
-                                String.format(
-                                        Locale.ROOT,
-                                        "the server's cgroup limits it to %.2f of a CPU, so it"
-                                                + " can be throttled for part of every %s ms period",
-                                        share,
-                                        Long.parseLong(parts[1]) / 1_000),
-                                "Allow at least one CPU (cpu.max, CPUQuota= or limits.cpu).");
-                    }
-                });
+        group.cpuQuota().ifPresent(quota -> {
+            double share = quota.share();
+            diagnosis.fact("processors", String.format(Locale.ROOT, "%.2f (cgroup limit)", share));
+            if (share < 1) {
+                diagnosis.finding(
+                        "little-cpu",
+                        "this machine",
+                        String.format(
+                                Locale.ROOT,
+                                "the server's cgroup or a parent limits it to %.2f of a CPU, so it"
+                                        + " can be throttled for part of every %s ms period",
+                                share,
+                                quota.periodMicros() / 1_000),
+                        "Allow at least one CPU (cpu.max, CPUQuota= or limits.cpu).");
+            }
+        });
     }
 
     private void files(Diagnosis diagnosis) {
-        Optional<String> limit = group.lines("proc/" + process + "/limits")
-                .filter(line -> line.startsWith("Max open files"))
-                .map(line -> line.replaceFirst("Max open files +", "").replaceFirst(" .*", ""))
-                .findFirst();
-        limit.ifPresent(files -> {
-            diagnosis.fact("open files", "at most " + files);
-            if (!files.equals("unlimited") && Long.parseLong(files) < FILES_MIN) {
-                diagnosis.finding(
-                        "few-open-files",
-                        process.equals("self") ? "this shell" : "process " + process,
-                        "the limit on open files is " + files
-                                + ", but a server accepts up to 12,000 client connections",
-                        "Raise the hard limit to 65536, with LimitNOFILE in the server's systemd unit, or with nofile in /etc/security/limits.conf or the container's settings.");
-            }
+        OpenFileLimit.of(group).ifPresent(limit -> {
+            diagnosis.fact("open files", "at most " + limit.files());
+            limit.finding(process.equals("self") ? "this shell" : "process " + process)
+                    .ifPresent(diagnosis::finding);
         });
     }
 

@@ -2,6 +2,7 @@ package io.balsa.cli.lease;
 
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.client.HealthCheck;
+import io.balsa.platform.Platform;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,10 @@ final class CheckOptions {
     /** Returns the shell command, or null if there is no check. */
     @Nullable
     String command() {
+        return command;
+    }
+
+    void validate() {
         if (command == null && (interval != null || timeout != null || failures != null)) {
             throw new IllegalArgumentException(
                     "--check-interval, --check-timeout and --check-failures require --check");
@@ -46,7 +51,9 @@ final class CheckOptions {
         if (command != null && command.isBlank()) {
             throw new IllegalArgumentException("--check must not be empty");
         }
-        return command;
+        if (command != null) {
+            Platform.CURRENT.requireShell("--check");
+        }
     }
 
     HealthCheck healthCheck(Callable<Boolean> probe) {

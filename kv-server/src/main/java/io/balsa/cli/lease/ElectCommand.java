@@ -39,6 +39,11 @@ public final class ElectCommand extends LockedCommand {
     private final CheckOptions check = new CheckOptions();
 
     @Override
+    void checkOptions() {
+        check.validate();
+    }
+
+    @Override
     boolean needsServers() {
         return false;
     }

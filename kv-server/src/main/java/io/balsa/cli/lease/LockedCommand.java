@@ -69,8 +69,12 @@ abstract class LockedCommand implements Callable<Integer> {
      */
     abstract boolean needsServers();
 
+    /** Throws {@link IllegalArgumentException} for unusable options, before any server is contacted. */
+    void checkOptions() {}
+
     @Override
     public final Integer call() throws InterruptedException {
+        checkOptions();
         try (Supervisor supervisor = new Supervisor(ttl, this::printError);
                 BalsaClient client = options.open()) {
             DistributedLock lock = client.lock(name).ttl(ttl).value(value);

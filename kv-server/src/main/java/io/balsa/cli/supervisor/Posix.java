@@ -2,6 +2,7 @@ package io.balsa.cli.supervisor;
 
 import static jnr.constants.platform.Signal.SIGKILL;
 
+import io.balsa.platform.Platform;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import jnr.constants.platform.Errno;
 import jnr.constants.platform.Signal;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Memory;
-import jnr.ffi.Platform;
 import jnr.ffi.Pointer;
 
 /** Process groups and signal dispositions on Linux and macOS. The numeric constants in this package are the same on both. */
@@ -37,18 +37,18 @@ final class Posix {
      * @throws IOException if this system lacks something that is needed
      */
     Posix() throws IOException {
-        Platform platform = Platform.getNativePlatform();
-        boolean isLinux = platform.getOS() == Platform.OS.LINUX;
-        if (!isLinux && platform.getOS() != Platform.OS.DARWIN) {
+        if (!Platform.CURRENT.hasProcessGroups()) {
             throw new IOException("this system is neither Linux nor macOS");
         }
         if (!Files.isExecutable(Path.of(SHELL))) {
             throw new IOException(SHELL + " is missing");
         }
         try {
-            libc = LibraryLoader.create(Libc.class).failImmediately().load(platform.getStandardCLibraryName());
+            libc = LibraryLoader.create(Libc.class)
+                    .failImmediately()
+                    .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
             runtime = jnr.ffi.Runtime.getRuntime(libc);
-            if (isLinux) {
+            if (Platform.CURRENT.adoptsOrphans()) {
                 libc.prctl(PR_SET_CHILD_SUBREAPER, 1);
             }
         } catch (LinkageError failed) {

@@ -1,5 +1,6 @@
 package io.balsa.cli.support;
 
+import io.balsa.platform.FileModes;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package io.balsa.cli.support;
 
+import io.balsa.platform.Platform;
+import io.balsa.platform.WideArguments;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -34,6 +36,9 @@ public final class RawArguments {
      * @throws IllegalArgumentException if an argument cannot be recovered or is not valid UTF-8
      */
     public static String[] arguments(String... decoded) {
+        if (Platform.CURRENT.hasWideNames()) {
+            return WideArguments.recover(List.of(decoded)).toArray(String[]::new);
+        }
         for (String argument : decoded) {
             if (argument.indexOf(REPLACEMENT) >= 0) {
                 return arguments(decoded, commandLine(), charset("sun.jnu.encoding"));
@@ -110,6 +115,9 @@ public final class RawArguments {
     }
 
     private static boolean isNameable(String name) {
+        if (Platform.CURRENT.hasWideNames()) {
+            return true;
+        }
         try {
             return Path.of(name).isAbsolute()
                     || System.getProperty("user.dir", "").indexOf(REPLACEMENT) < 0;

@@ -1,14 +1,12 @@
 package io.balsa.cli.support;
 
+import io.balsa.platform.Pipes;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,26 +43,12 @@ public final class StandardOutput extends PrintStream {
         if (cause == null) {
             return CANNOT_WRITE;
         }
-        return isClosedPipe(cause) ? null : CANNOT_WRITE + ": " + ExitCodes.oneLine(cause.getMessage());
+        return Pipes.isClosedByReader(cause) ? null : CANNOT_WRITE + ": " + ExitCodes.oneLine(cause.getMessage());
     }
 
     /** Returns the cause of the stream's first failed write, or null if none is known. */
     static @Nullable IOException failure(PrintStream stream) {
         return stream instanceof StandardOutput output ? output.recorder.failure : null;
-    }
-
-    /** Java reports only the translated text of a system error, so this compares it with that of a real closed pipe. */
-    private static boolean isClosedPipe(IOException cause) {
-        try {
-            Pipe pipe = Pipe.open();
-            try (Pipe.SinkChannel sink = pipe.sink()) {
-                pipe.source().close();
-                sink.write(ByteBuffer.allocate(1));
-            }
-            return false;
-        } catch (IOException closedPipe) {
-            return Objects.equals(closedPipe.getMessage(), cause.getMessage());
-        }
     }
 
     /** Records the first failure and rejects all later writes, so that the output never has a gap in the middle. */

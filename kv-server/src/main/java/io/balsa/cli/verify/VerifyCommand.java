@@ -9,6 +9,7 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.Consistency;
+import io.balsa.platform.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -137,6 +138,9 @@ public final class VerifyCommand implements Callable<Integer> {
         if (options.consistency() == Consistency.STALE) {
             throw new IllegalArgumentException(
                     "--consistency stale cannot be verified, because stale reads are allowed to return old values");
+        }
+        if (hook != null) {
+            Platform.CURRENT.requireShell("--hook");
         }
         ResultFiles wanted = report == null ? null : new ResultFiles(RawArguments.file(report));
         if (wanted != null) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server's listen and advertised addresses for clients and peers. For port 0, a free port is picked here, so that it
- * can be advertised, and a socket reserves it until the server listens on it.
+ * can be advertised, and a socket reserves it until just before the server listens on it.
  */
 public final class Listeners implements AutoCloseable {
     /** Matches the wildcard addresses {@code 0.0.0.0} and {@code [::]}. */
@@ -53,17 +53,13 @@ public final class Listeners implements AutoCloseable {
         return tls != null && !tls.optional();
     }
 
-    /**
-     * Replaces port 0 with a free port, and reserves it with a bound socket. SO_REUSEADDR lets the server bind the same
-     * port meanwhile.
-     */
+    /** Replaces port 0 with a free port, and reserves it with a bound socket. */
     private HostAndPort reservePort(HostAndPort address) throws IOException {
         if (address.port() != 0) {
             return address;
         }
         Socket socket = new Socket();
         reservations.add(socket);
-        socket.setReuseAddress(true);
         try {
             socket.bind(new InetSocketAddress(address.host(), 0));
         } catch (IOException failure) {
@@ -124,6 +120,15 @@ public final class Listeners implements AutoCloseable {
     /** Returns the host of a URL. An IPv6 address keeps its brackets. */
     public static String hostOf(String url) {
         return URL_HOST.matcher(url).replaceFirst("$1");
+    }
+
+    /** Releases any reservation of this port. Call it before listening, because an address can be bound only once. */
+    public void release(HostAndPort address) throws IOException {
+        for (Socket socket : reservations) {
+            if (socket.getLocalPort() == address.port()) {
+                socket.close();
+            }
+        }
     }
 
     /** Releases the reserved ports. */

@@ -3,6 +3,8 @@ package io.balsa.storage.datadir;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.platform.NativeLibraries;
+import io.balsa.platform.Platform;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
@@ -34,7 +36,7 @@ import org.lmdbjava.Meta;
  *   journal/    an LMDB environment: the recent elections, for diagnostics only
  *   peer-versions, outdated-peers  what this server has learned about the other members; optional
  *   reserve     reserved space, released so that deletes succeed on a full disk
- *   native/     the libraries of LMDB and Netty, unpacked from the jar; cleared at each start
+ *   native/     the libraries of LMDB and Netty, unpacked from the jar (except on Windows); cleared at each start
  *   set-aside-TIME/  quarantined corrupt stores, with their identity and the reason; never deleted
  * </pre>
  *
@@ -142,12 +144,20 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Throws {@link StorageException} if this JVM cannot open a data directory. */
+    static void requireSupported() {
+        String problem = Platform.CURRENT.storageProblem();
+        if (problem != null) {
+            throw new StorageException(problem);
+        }
+    }
+
     private interface Identification {
         Identity of(Path path) throws IOException;
     }
 
     private static DataDirectory open(Path directory, Identification identification) {
-        Platform.requireSupported();
+        requireSupported();
         Path path;
         try {
             Directories.create(directory);
@@ -303,16 +313,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static void loadLibrary(Path directory) throws IOException {
         clear(directory); // Remove leftovers of a killed process. Deleting a loaded library is safe.
-        for (String property : new String[] {"lmdbjava.extract.dir", "jffi.extract.dir", "io.netty.native.workdir"}) {
-            if (System.getProperty(property) == null) {
-                System.setProperty(property, directory.toString());
-            }
-        }
-        // Keep Netty's library on disk. A deleted file that is still in use when the file system fails may require a
-        // manual repair of that file system.
-        if (System.getProperty("io.netty.native.deleteLibAfterLoading") == null) {
-            System.setProperty("io.netty.native.deleteLibAfterLoading", "false");
-        }
+        NativeLibraries.unpackInto(directory);
         var unused = Meta.version(); // Load LMDB now, while the directory is known to exist.
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.storage.datadir;
 
+import io.balsa.platform.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -42,8 +43,11 @@ public final class Directories {
         }
     }
 
-    /** Flushes {@code directory}, which makes the creation, renaming and deletion of its files durable. */
+    /** Flushes {@code directory}, which makes the creation, renaming and deletion of its files durable, if the system allows it. */
     public static void flush(Path directory) throws IOException {
+        if (!Platform.CURRENT.flushesDirectories()) {
+            return;
+        }
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         }

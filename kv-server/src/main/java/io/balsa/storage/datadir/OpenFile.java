@@ -7,7 +7,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers which file a path leads to, because writes to an open file succeed even after it was replaced. Thread-safe. */
+/**
+ * Remembers which file a path leads to, because writes to an open file succeed even after it was replaced. Thread-safe.
+ *
+ * <p>Windows has no file keys, so only a missing or empty file is noticed there. It does not let LMDB's open files be replaced.
+ */
 public final class OpenFile {
     private final Path path;
     private @Nullable Object key;

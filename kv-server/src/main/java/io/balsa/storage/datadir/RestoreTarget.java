@@ -36,7 +36,7 @@ public final class RestoreTarget implements AutoCloseable {
         if (!created && !Files.isDirectory(path)) {
             throw new IOException(path + " is not a directory");
         }
-        Platform.requireSupported();
+        DataDirectory.requireSupported();
         Directories.create(path);
         Path markerFile = IncompleteMarker.RESTORE.in(path);
         if (!Files.exists(markerFile)) {

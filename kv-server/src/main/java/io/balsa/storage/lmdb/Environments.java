@@ -1,7 +1,11 @@
 package io.balsa.storage.lmdb;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.NativeLibraries;
+import io.balsa.platform.Platform;
 import io.balsa.storage.datadir.Directories;
+import io.balsa.storage.datadir.UnreadableFileException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -16,6 +20,9 @@ import org.lmdbjava.Txn;
 
 /** Opens LMDB environments and translates their errors. */
 public final class Environments {
+    /** The size down to which the map of a log or state is reduced if address space is short. */
+    private static final long MAP_BYTES_MIN = 1L << 30;
+
     /** Below this much free space, a failed write is attributed to a full disk, even if reported as an I/O error. */
     private static final long FULL_BELOW_BYTES = 16 << 20;
 
@@ -24,6 +31,11 @@ public final class Environments {
     private static final int MODE = 0600;
 
     private Environments() {}
+
+    /** Opens the environment of a log or state, with a smaller map if address space is short. */
+    public static Env<ByteBuffer> open(Path directory, long mapBytes) {
+        return open(directory, mapBytes, Math.min(mapBytes, MAP_BYTES_MIN), EnvFlags.MDB_NOTLS);
+    }
 
     /**
      * Opens the environment in {@code directory} and flushes the directory, so that its files survive a crash. If
@@ -35,6 +47,8 @@ public final class Environments {
         if (Files.notExists(directory.resolve("lock.mdb")) && FileBlocks.freeBytes(directory) < NEW_FILES_BYTES) {
             throw new StorageException(directory + ": creating the files failed: the disk is full. Free some space.");
         }
+        checkMapFits(directory, mapBytes);
+        File name = nativeName(directory);
         long size = mapBytes;
         while (true) {
             try {
@@ -42,7 +56,10 @@ public final class Environments {
                         .setMapSize(size)
                         .setMaxDbs(1)
                         .setMaxReaders(READERS_MAX)
-                        .open(directory.toFile(), MODE, flags);
+                        .open(name, MODE, flags);
+                if (size < mapBytes) {
+                    leaveAddressSpace(env, size, mapBytesMin);
+                }
                 return withDirectoryFlushed(directory, env);
             } catch (LmdbException failure) {
                 if (size / 2 < mapBytesMin) {
@@ -50,6 +67,36 @@ public final class Environments {
                 }
                 size /= 2;
             }
+        }
+    }
+
+    /** Halves the largest map that fits, because the JVM and the other maps also need address space. */
+    private static void leaveAddressSpace(Env<ByteBuffer> env, long mapBytes, long mapBytesMin) {
+        try {
+            if (mapBytes / 2 >= Math.max(mapBytesMin, 2 * usedBytes(env))) {
+                env.setMapSize(mapBytes / 2);
+            }
+        } catch (LmdbException failure) {
+            env.close();
+            throw failure;
+        }
+    }
+
+    private static void checkMapFits(Path directory, long mapBytes) {
+        if (Platform.CURRENT.allocatesMaps()
+                && mapBytes - FileBlocks.allocatedBytes(directory.resolve("data.mdb"))
+                        > FileBlocks.freeBytes(directory)) {
+            throw new StorageException(
+                    directory + ": the disk is too full for a map of " + (mapBytes >> 20)
+                            + " MiB, which Windows allocates in advance. Free some space, or lower --log-map-gb and --state-map-gb.");
+        }
+    }
+
+    private static File nativeName(Path directory) {
+        try {
+            return NativeLibraries.nameOf(directory);
+        } catch (IOException failure) {
+            throw new StorageException(directory + " cannot be opened: " + failure.getMessage(), failure);
         }
     }
 
@@ -78,7 +125,7 @@ public final class Environments {
     /** The size of the header that precedes a value stored in overflow pages. */
     public static final int PAGE_HEADER_BYTES = 16;
 
-    /** Translates an LMDB error into an exception that distinguishes corruption, a full map or disk, and I/O errors. */
+    /** Translates an LMDB error into an exception that distinguishes corruption, exhausted resources and I/O errors. */
     public static StorageException failed(Path file, String what, LmdbException failure) {
         if (failure instanceof LmdbNativeException.PageCorruptedException
                 || failure instanceof LmdbNativeException.PageNotFoundException
@@ -91,11 +138,22 @@ public final class Environments {
                             + " failed: LMDB's map is full. Restart the server with a larger --log-map-gb or --state-map-gb.",
                     failure);
         }
-        String advice = isFull(file, failure)
+        return new StorageException(file + ": " + what + " failed: " + advice(file, failure), failure);
+    }
+
+    private static String advice(Path file, LmdbException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.contains("ENOMEM")) {
+            return "the process has too little address space or memory. Raise its limit (ulimit -v, or LimitAS under"
+                    + " systemd), or lower the server's --log-map-gb and --state-map-gb.";
+        }
+        if (message.contains("EMFILE") || message.contains("ENFILE")) {
+            return UnreadableFileException.TOO_MANY_FILES;
+        }
+        return isFull(file, failure)
                 ? "the disk is full or its quota is exceeded (" + freeBytes(file)
                         + " bytes free). Free some space, and restart the server if it has exited."
-                : failure.getMessage() + ". The disk may be failing: check it, then restart the server.";
-        return new StorageException(file + ": " + what + " failed: " + advice, failure);
+                : message + ". The disk may be failing: check it, then restart the server.";
     }
 
     /** Returns whether a transaction failed for lack of disk space. LMDB reports a short write as an I/O error. */

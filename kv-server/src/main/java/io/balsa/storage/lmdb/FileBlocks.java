@@ -1,5 +1,6 @@
 package io.balsa.storage.lmdb;
 
+import io.balsa.platform.Platform;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ public final class FileBlocks {
 
     private static @Nullable LibC load() {
         try {
-            return System.getProperty("os.name", "").equals("Linux")
+            return Platform.CURRENT.managesFileBlocks()
                     ? LibraryLoader.create(LibC.class).failImmediately().load("c")
                     : null;
         } catch (LinkageError unavailable) {

@@ -149,7 +149,12 @@ public final class LmdbLog implements Storage, AutoCloseable {
 
     @Override
     public long retainableBytes() {
-        return retainableBytes;
+        return Math.min(retainableBytes, mapBytes() / 2);
+    }
+
+    /** Returns the size of the map, which is smaller than requested if address space was short. Thread-safe. */
+    public long mapBytes() {
+        return tree.mapBytes();
     }
 
     /** Sets {@link #retainableBytes}. Thread-safe. */

@@ -16,7 +16,6 @@ import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.PutFlags;
@@ -62,6 +61,8 @@ final class LogTree implements AutoCloseable {
     private final Cursor<ByteBuffer> readCursor;
     private final ByteBuffer key = ByteBuffer.allocateDirect(Long.BYTES).order(ByteOrder.nativeOrder());
 
+    private final long mapBytes;
+
     private EntryCodec.Head head;
     private EntryId last;
     private long bytes;
@@ -71,6 +72,7 @@ final class LogTree implements AutoCloseable {
 
     private LogTree(Env<ByteBuffer> env, Path file, int blockBytes, long verifiedBytes) {
         this.env = env;
+        this.mapBytes = env.info().mapSize;
         this.blockBytes = blockBytes;
         this.codec = new EntryCodec(file);
         this.reader = new BlockReader(codec);
@@ -97,7 +99,7 @@ final class LogTree implements AutoCloseable {
      */
     static LogTree open(Path file, long mapBytes, int blockBytes, long verifiedBytes) {
         MetaPages.verify(file);
-        Env<ByteBuffer> env = Environments.open(file.resolveSibling(""), mapBytes, mapBytes, EnvFlags.MDB_NOTLS);
+        Env<ByteBuffer> env = Environments.open(file.resolveSibling(""), mapBytes);
         try {
             return new LogTree(env, file, blockBytes, verifiedBytes);
         } catch (LmdbException failure) {
@@ -107,6 +109,10 @@ final class LogTree implements AutoCloseable {
             env.close();
             throw failure;
         }
+    }
+
+    long mapBytes() {
+        return mapBytes;
     }
 
     EntryCodec.Head head() {
@@ -208,7 +214,7 @@ final class LogTree implements AutoCloseable {
     private void remap() {
         readBytes = 0;
         try {
-            env.setMapSize(env.info().mapSize);
+            env.setMapSize(mapBytes);
         } catch (LmdbException failure) {
             throw Environments.failed(codec.file(), "remapping the file", failure);
         }

@@ -519,6 +519,11 @@ public final class BufferedState implements State, AutoCloseable {
         return disk.freePageBytes();
     }
 
+    /** Returns the size of the map, which is smaller than requested if address space was short. */
+    public long mapBytes() {
+        return disk.mapBytes();
+    }
+
     /** Returns the disk space that the state's file takes. Thread-safe. */
     public long fileBytes() {
         return FileBlocks.allocatedBytes(directory.resolve(StoredState.FILE));

@@ -1,6 +1,7 @@
 package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.Platform;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.state.CheckpointWriter.Cleaning;
@@ -106,7 +107,7 @@ final class Checkpointer {
         }
         this.quotaBytes = withoutHistory(liveBytes);
         this.preallocator = PagePreallocator.open(file, usedBytes);
-        this.spareBytes = space().spareBytes(writer.garbageBytes());
+        this.spareBytes = diskSpace().spareBytes(writer.garbageBytes());
         this.changesMax = space().changesMax(keyListBytes, env.stat().pageSize);
     }
 
@@ -132,7 +133,7 @@ final class Checkpointer {
         }
         CheckpointSpace space = space();
         diskLow = space.isDiskLow();
-        spareBytes = space.spareBytes(writer.garbageBytes()) - table.bytes();
+        spareBytes = diskSpace().spareBytes(writer.garbageBytes()) - table.bytes();
         if (!space.fits(table.bytes()) && writer.garbageBytes() > tableBytes / 8 && reclaimSpace()) {
             return committed(false);
         }
@@ -210,6 +211,15 @@ final class Checkpointer {
     }
 
     private CheckpointSpace space() {
+        if (Platform.CURRENT.allocatesMaps()) {
+            // The file cannot grow, so the unused end of the map takes the place of the disk.
+            return new CheckpointSpace(freePageBytes(), env.info().mapSize - usedBytes, tableBytes);
+        }
+        return diskSpace();
+    }
+
+    /** Only the disk delays writes. A full map must instead fail with the error that names it. */
+    private CheckpointSpace diskSpace() {
         return CheckpointSpace.of(layout.file(), occupiedBytes, tableBytes);
     }
 

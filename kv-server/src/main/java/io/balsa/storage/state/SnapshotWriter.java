@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
@@ -72,8 +71,7 @@ public final class SnapshotWriter implements AutoCloseable {
         DataDirectory.clear(directory);
         Path file = directory.resolve(StoredState.FILE);
         this.layout = new StateLayout(file);
-        this.env = Environments.open(
-                directory, mapBytes, Math.min(mapBytes, StoredState.MAP_BYTES_MIN), EnvFlags.MDB_NOTLS);
+        this.env = Environments.open(directory, mapBytes);
         this.dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
         this.preallocator = PagePreallocator.open(file, Environments.usedBytes(env));
         this.decoder = new SnapshotDecoder(lastIncluded.index(), this::put);

@@ -13,7 +13,6 @@ import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
@@ -27,7 +26,6 @@ import org.lmdbjava.Txn;
  */
 public final class StoredState {
     public static final String FILE = "data.mdb";
-    static final long MAP_BYTES_MIN = 1L << 30;
 
     /**
      * The settings for opening a state.
@@ -85,9 +83,7 @@ public final class StoredState {
     static StoredState open(Path directory, Segments.@Nullable Contents known, Options options) {
         StateLayout layout = new StateLayout(directory.resolve(FILE));
         MetaPages.verify(layout.file());
-        long mapBytes = options.mapBytes();
-        Env<ByteBuffer> env =
-                Environments.open(directory, mapBytes, Math.min(mapBytes, MAP_BYTES_MIN), EnvFlags.MDB_NOTLS);
+        Env<ByteBuffer> env = Environments.open(directory, options.mapBytes());
         try {
             return new StoredState(env, layout, known, options);
         } catch (LmdbException failure) {
@@ -233,6 +229,10 @@ public final class StoredState {
     /** See {@link Checkpointer#collectGarbage}. */
     void collectGarbage() {
         checkpointer.collectGarbage(this::apply);
+    }
+
+    long mapBytes() {
+        return env.info().mapSize;
     }
 
     /** See {@link Checkpointer#spareBytes}. Thread-safe. */

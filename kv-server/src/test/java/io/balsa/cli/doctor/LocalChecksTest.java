@@ -125,7 +125,7 @@ class LocalChecksTest {
         diagnosis.findings().clear();
         write("proc/4711/limits", "Max open files            65536                65536                files");
         write("sys/fs/cgroup/system.slice/balsa.service/cpu.max", "max 100000");
-        write("sys/fs/cgroup/system.slice/balsa.service/memory.max", "max");
+        write("sys/fs/cgroup/memory.max", "max");
         new HostCheck(directory, "4711").run(diagnosis);
         assertThat(names()).doesNotContain("little-memory", "little-cpu", "few-open-files");
     }

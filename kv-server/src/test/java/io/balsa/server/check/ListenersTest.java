@@ -1,6 +1,7 @@
 package io.balsa.server.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.admission.ClientLimits;
 import io.balsa.node.Timeouts;
@@ -13,6 +14,9 @@ import io.balsa.storage.Store;
 import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
@@ -75,6 +79,17 @@ final class ListenersTest {
             assertThat(doors.raftAddress()).isEqualTo(doors.raft());
         }
         assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void aReservedPortCanBeBoundOnlyAfterItsRelease() throws IOException {
+        try (Listeners listeners = doors("127.0.0.1:0", null, "127.0.0.1:0", "127.0.0.1:0")) {
+            InetAddress loopback = InetAddress.getLoopbackAddress();
+            listeners.release(listeners.raft());
+            new ServerSocket(listeners.raft().port(), 1, loopback).close();
+            assertThatThrownBy(() -> new ServerSocket(listeners.http().port(), 1, loopback).close())
+                    .isInstanceOf(BindException.class);
+        }
     }
 
     @Test

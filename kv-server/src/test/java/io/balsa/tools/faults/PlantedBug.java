@@ -23,8 +23,8 @@ public enum PlantedBug {
             "commits are not flushed",
             new Patch(
                     "storage/lmdb/Environments.java",
-                    ".open(directory.toFile(), MODE, flags);",
-                    ".open(directory.toFile(), MODE, java.util.stream.Stream.concat("
+                    ".open(name, MODE, flags);",
+                    ".open(name, MODE, java.util.stream.Stream.concat("
                             + "java.util.Arrays.stream(flags), java.util.stream.Stream.of(EnvFlags.MDB_NOSYNC))"
                             + ".toArray(EnvFlags[]::new));"),
             new Patch("storage/log/WriteAheadLog.java", "file.force(false);", "")),

@@ -1,4 +1,4 @@
-package io.balsa.cli.support;
+package io.balsa.platform;
 
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;

@@ -1,0 +1,5 @@
+/** The differences between operating systems. Other packages ask {@link Platform} for a capability, and never for a name. */
+@NullMarked
+package io.balsa.platform;
+
+import org.jspecify.annotations.NullMarked;
