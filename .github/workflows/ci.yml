@@ -57,9 +57,42 @@ jobs:
         env:
           JDK25: ${{ steps.jdk25.outputs.path }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs of ${{ matrix.run || 'default' }}
           path: |
             target/ci/*/*.log
+            kv-server/target/process-logs
+
+  # The real systems that the step "platforms" only emulates.
+  platform:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04-arm, macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: '17' }
+      - run: mvn -B -DskipTests -pl kv-server/junit -am install
+      - run: .ci/e2e/platforms/scenario
+      - if: runner.os == 'Windows'
+        run: mvn -B -pl kv-server/junit verify
+      - if: runner.os != 'Windows'
+        run: .ci/e2e/platforms/local-cluster && mvn -B verify
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: logs of ${{ matrix.system }}
+          path: |
+            **/target/*-reports
             kv-server/target/process-logs

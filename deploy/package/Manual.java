@@ -34,7 +34,7 @@ public final class Manual {
             You need Linux and Java 17 or later. In this directory:
 
             ```
-            bin/balsa server --id n1 --data-dir data      # a single server on port 8081, until Ctrl-C
+            bin/balsa server --id n1 --data-dir ../data   # a single server on port 8081, until Ctrl-C
             bin/balsa put color blue                      # in a second terminal
             bin/balsa get color
             ```
