@@ -14,12 +14,12 @@ import java.util.stream.Stream;
  * is replaced by the file's path in the repository. Usage: {@code java Manual.java REPOSITORY OUTPUT-DIRECTORY}
  */
 public final class Manual {
-    private static final List<String> CONTENTS =
-            List.of("README.md", "CHANGELOG.md", "docs", "benchmarks/results/data/puts.svg");
+    private static final List<String> CONTENTS = List.of("CHANGELOG.md", "docs");
 
     /** The locations that assembly.xml gives to other linked files. */
     private static final Map<String, String> PACKAGED = Map.of(
             "LICENSE", "LICENSE",
+            "README.md", "README.md",
             "deploy/examples", "share/examples",
             "deploy/monitoring", "share/examples/monitoring",
             "deploy/local/jvm.bash", "lib/jvm.bash");
@@ -27,11 +27,14 @@ public final class Manual {
     /** Captures the text, path and fragment of a relative link. */
     private static final Pattern LINK = Pattern.compile("!?\\[([^\\[\\]]*)]\\(([^)#:\\s]+)([^):\\s]*)\\)");
 
-    /** Becomes the README's first section, because the others use scripts that are not in the archive. */
-    private static final String QUICK_START = """
-            ## Run from this archive
+    /** Replaces the repository's README, whose commands need a clone. */
+    private static final String README = """
+            # Balsa
 
-            You need Linux and Java 17 or later. In this directory:
+            Balsa is a Raft-replicated key-value store for leader election, locks and configuration. It is a pre-release, and has never
+            run in production.
+
+            You need Java 17 or later, on a [supported platform](docs/operating/requirements.md#platforms). In this directory:
 
             ```
             bin/balsa server --id n1 --data-dir ../data   # a single server on port 8081, until Ctrl-C
@@ -39,9 +42,17 @@ public final class Manual {
             bin/balsa get color
             ```
 
-            Continue with [Install and run](docs/operating/install.md). The commands below need a clone of the source repository.
-            To try the Java examples without one, use `java -cp lib/balsa.jar Hello.java`.
+            The dashboard is at <http://127.0.0.1:8081/ui/>. Keep the data outside this directory, which an upgrade replaces.
+            `lib/balsa.jar` includes the Java client, so `java -cp lib/balsa.jar Example.java` runs a program that uses it.
 
+            | To | Read |
+            |---|---|
+            | Elect a leader | [Leader election](docs/using/leader-election.md) |
+            | Write a program | [HTTP API](docs/using/http.md), [Java client](docs/using/java.md), [examples](share/examples) |
+            | Run a cluster | [Install and run](docs/operating/install.md), [security](docs/operating/security.md) |
+            | Upgrade | [Changelog](CHANGELOG.md), [upgrade steps](docs/operating/upgrade.md) |
+
+            The [manual](docs/README.md) lists every page. Balsa is licensed under the [Apache License 2.0](LICENSE).
             """;
 
     public static void main(String[] args) throws IOException {
@@ -50,17 +61,14 @@ public final class Manual {
         for (Path stale : childrenFirst(output)) {
             Files.delete(stale);
         }
+        Files.writeString(Files.createDirectories(output).resolve("README.md"), README);
         for (String name : CONTENTS) {
             for (Path source : childrenFirst(repository.resolve(name))) {
                 Path page = repository.relativize(source);
                 Path copy = output.resolve(page);
                 Files.createDirectories(copy.getParent());
                 if (page.toString().endsWith(".md")) {
-                    String text = Files.readString(source);
-                    if (name.equals("README.md")) {
-                        text = text.replaceFirst("(?m)^(?=## )", QUICK_START);
-                    }
-                    Matcher links = LINK.matcher(text);
+                    Matcher links = LINK.matcher(Files.readString(source));
                     Files.writeString(copy, links.replaceAll(link -> Matcher.quoteReplacement(adapt(page, link))));
                 } else if (Files.isRegularFile(source)) {
                     Files.copy(source, copy);
