@@ -4,6 +4,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.SpaceQuotaException;
 import io.balsa.embedded.BalsaNode;
 import io.balsa.embedded.NodeBuilder;
+import io.balsa.embedded.NodeFailedException;
 import io.balsa.junit.TestCluster;
 import java.io.File;
 import java.net.URI;
@@ -42,6 +43,7 @@ final class LibraryScenario {
                 smallMaps(nodes);
             }
             fullMap();
+            armRefusal();
         }
         Scenario.checkEqual(
                 "the libraries warn once on Windows, and nowhere else", Scenario.IS_WINDOWS ? 1 : 0, warnings.get());
@@ -128,6 +130,17 @@ final class LibraryScenario {
         }
         try (BalsaNode node = node("full").start()) {
             Scenario.checkEqual("the node restarts with a larger map", "v", value(node.client()));
+        }
+    }
+
+    private void armRefusal() {
+        String architecture = System.setProperty("os.arch", "aarch64");
+        try (BalsaNode node = node("arm").start()) {
+            throw new AssertionError("a node started at " + node.url());
+        } catch (NodeFailedException refusal) {
+            Scenario.check("a JDK for ARM64 is refused", refusal.getMessage().contains("use a JDK for x64"), refusal);
+        } finally {
+            System.setProperty("os.arch", architecture);
         }
     }
 

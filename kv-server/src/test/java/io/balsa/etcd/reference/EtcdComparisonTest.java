@@ -6,6 +6,7 @@ import static io.balsa.etcd.Messages.prefix;
 import static io.balsa.etcd.Messages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.protobuf.ByteString;
 import io.balsa.backup.BackupReader;
@@ -215,6 +216,9 @@ final class EtcdComparisonTest {
                 "/readyz/non_learner"
             })
     void httpHealthProbesRespondTheSameInBalsaAndEtcd(String path) throws IOException {
+        if (path.startsWith("/readyz?verbose") || path.endsWith("non_learner")) {
+            skipOnFallbackEtcd();
+        }
         EtcdClient.Reply expected = etcd.get(path);
         EtcdClient.Reply actual = balsa.get(0).get(path);
         assertThat(actual.status()).isEqualTo(expected.status()).isEqualTo(200);
@@ -241,9 +245,15 @@ final class EtcdComparisonTest {
 
     @Test
     void referenceEtcdIsNotOlderThanTheEtcdVersionThatBalsaReports() throws IOException {
+        skipOnFallbackEtcd();
         String reported = new JsonObject(balsa.get(0).get("/version").body()).getString("etcdserver");
         String real = new JsonObject(etcd.get("/version").body()).getString("etcdserver");
         assertThat(Runtime.Version.parse(real)).isGreaterThanOrEqualTo(Runtime.Version.parse(reported));
+    }
+
+    /** CI falls back to Debian 13's etcd if no later 3.5 is available. */
+    private void skipOnFallbackEtcd() throws IOException {
+        assumeFalse(etcd.get("/version").body().contains("3.5.16"), "needs a later etcd than 3.5.16");
     }
 
     /** Runs last, so that a failure cannot leave authentication on for other tests. */
