@@ -33,7 +33,7 @@ public final class TypedValue<T> {
         try {
             T value = codec.decode(Objects.requireNonNull(raw, "raw is null").valueBytes());
             return new TypedValue<>(raw, Objects.requireNonNull(value, "the codec returned null"), null);
-        } catch (Exception undecodable) {
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError undecodable) {
             return new TypedValue<>(raw, null, UndecodableException.of(raw, undecodable));
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +118,26 @@ final class CacheListenersTest {
             resume.countDown();
             expect("undecodable b", "0 a:>2", "undecodable a", "6 b:>6");
             assertThat(cache.snapshot().values()).extracting(TypedValue::value).containsExactly(2, 6);
+        }
+    }
+
+    @Test
+    void valueThatOverflowsTheDecodersStackIsUndecodable() {
+        Codec<String> recursive = new Codec<>() {
+            @Override
+            public byte[] encode(String value) {
+                return new byte[0];
+            }
+
+            @Override
+            public String decode(byte[] bytes) {
+                throw new StackOverflowError();
+            }
+        };
+        KeyValue nested = new KeyValue(Key.of("a"), ByteBuffer.allocate(1), 1, 1, 1, 0);
+        assertThat(TypedValue.of(nested, recursive).failure()).hasCauseInstanceOf(StackOverflowError.class);
+        try (TypedCache<String> cache = TypedCache.of(List.of(nested), recursive)) {
+            assertThat(cache.snapshot()).isEmpty();
         }
     }
 
