@@ -1,5 +1,6 @@
 package io.balsa.platform;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An operating system, and what it can do. */
@@ -70,6 +71,14 @@ public enum Platform {
         if (this == WINDOWS) {
             throw new IllegalArgumentException(
                     option + " does not work on Windows, because it needs /bin/sh; use WSL 2");
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} if a child process would not receive these arguments unchanged. */
+    public void requireIntactArguments(List<String> command) {
+        if (this == WINDOWS && command.stream().anyMatch(argument -> argument.contains("\""))) {
+            throw new IllegalArgumentException(
+                    "on Windows, the command would lose the double quotes in its arguments; put it in a script");
         }
     }
 }

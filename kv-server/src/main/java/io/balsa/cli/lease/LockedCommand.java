@@ -11,6 +11,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
+import io.balsa.platform.Platform;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
@@ -75,6 +76,7 @@ abstract class LockedCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         checkOptions();
+        Platform.CURRENT.requireIntactArguments(command);
         try (Supervisor supervisor = new Supervisor(ttl, this::printError);
                 BalsaClient client = options.open()) {
             DistributedLock lock = client.lock(name).ttl(ttl).value(value);
