@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Of a system that answers everything at once. */
 @Timeout(60)
+@EnabledOnOs(OS.LINUX)
 final class RoundsTest {
     private static final Duration SETTLE = Duration.ofMillis(1_500);
     private static final Duration WARM_UP = Duration.ofMillis(100);

@@ -110,7 +110,7 @@ class AnalysisTest {
         assertThat(directory.resolve("RESULTS.md")).content().contains("balsa  | 1 of 1", "etcd   | 0 of 1");
         assertThat(directory.resolve("leader-400.svg"))
                 .content()
-                .contains(">balsa<", ">etcd<", ">-2<", ">0<")
+                .contains(">Balsa<", ">etcd<", ">-2<", ">0<")
                 .doesNotContain("NaN");
     }
 
