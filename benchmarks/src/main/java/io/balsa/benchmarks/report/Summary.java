@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.report;
 
-
 /** The results of one comparison as a single table, with fewer columns than in {@link Report}. */
 public final class Summary {
     private static final double MIB = 1 << 20;

@@ -1,9 +1,9 @@
 package io.balsa.node.loop;
 
-import io.balsa.kv.HistoryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
@@ -137,33 +137,33 @@ final class TurnBudgetTest {
     }
 
     @Test
-void batchesAreSmallOnlyWhileHistoryIsListed() {
-    run(List.of(write(new HistoryCommand.Enable(0, 0)), write(put(1)), write(put(2))));
-    assertThat(firstBatchOfWrites()).isEqualTo(100);
+    void batchesAreSmallOnlyWhileHistoryIsListed() {
+        run(List.of(write(new HistoryCommand.Enable(0, 0)), write(put(1)), write(put(2))));
+        assertThat(firstBatchOfWrites()).isEqualTo(100);
 
-    Query page = new Query.Page(ALL, null, 1_000, 3 << 20, false, false, null, 0);
-    run(List.of(read(new Query.At(2, page), Consistency.LINEARIZABLE)));
-    assertThat(firstBatchOfWrites()).isEqualTo(32);
+        Query page = new Query.Page(ALL, null, 1_000, 3 << 20, false, false, null, 0);
+        run(List.of(read(new Query.At(2, page), Consistency.LINEARIZABLE)));
+        assertThat(firstBatchOfWrites()).isEqualTo(32);
 
-    run(Collections.nCopies(20, RaftLoop::tick));
-    assertThat(firstBatchOfWrites()).isEqualTo(100);
-}
-
-/** Completes 100 simultaneous puts of 8 KiB, and returns how many of them entered the log in the first turn. */
-private long firstBatchOfWrites() {
-    Command put = new Command.Put(Key.of("pod"), ByteBuffer.allocate(8 << 10), Precondition.NONE, false);
-    written.clear();
-    long index = log.last().index();
-    boolean more = loop.turn(Collections.nCopies(100, write(put)));
-    long batch = log.last().index() - index;
-    while (more) {
-        more = loop.turn(List.of());
+        run(Collections.nCopies(20, RaftLoop::tick));
+        assertThat(firstBatchOfWrites()).isEqualTo(100);
     }
-    assertThat(outcomes()).hasSize(100);
-    return batch;
-}
 
-@Test
+    /** Completes 100 simultaneous puts of 8 KiB, and returns how many of them entered the log in the first turn. */
+    private long firstBatchOfWrites() {
+        Command put = new Command.Put(Key.of("pod"), ByteBuffer.allocate(8 << 10), Precondition.NONE, false);
+        written.clear();
+        long index = log.last().index();
+        boolean more = loop.turn(Collections.nCopies(100, write(put)));
+        long batch = log.last().index() - index;
+        while (more) {
+            more = loop.turn(List.of());
+        }
+        assertThat(outcomes()).hasSize(100);
+        return batch;
+    }
+
+    @Test
     void countsAndKeyListingsReadNoValues() {
         fill();
         long before = machine.work();
