@@ -18,14 +18,14 @@ enum Section {
             Values have 256 bytes, and each system is used through its Java client. Balsa's client batches concurrent calls.
             Gets are linearizable; ZooKeeper's are a `sync` and a read. "Delay" is ZooKeeper's `flushDelay` in milliseconds,
             which trades one caller's latency for larger batches.""",
-            Section.JAVA_CLIENTS + " --workloads put,get --clients 256,16,1 --settle 35 --seconds 2 --rounds 3",
+            Section.JAVA_CLIENTS + " --workloads put,get --clients 256,16,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",
             "puts.svg"),
     CLOUD_DISKS(
             "Cloud disks",
             "The same values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
             Section.JAVA_CLIENTS
-                    + " --flush-delay-ms 2 --workloads mix,put,get --clients 256,1 --settle 35 --seconds 2 --rounds 3",
+                    + " --flush-delay-ms 2 --workloads mix,put,get --clients 256,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",
             ""),
     PLAIN_HTTP(
@@ -57,7 +57,8 @@ enum Section {
             "lifecycle.csv",
             "lifecycle.svg");
 
-    private static final String JAVA_CLIENTS = "--together --systems balsa,etcd,zookeeper,zookeeper-delay-3";
+    /** With 256 callers, ZooKeeper is slower with a delay of 1 or 3 ms, and no faster with 30 ms. */
+    private static final String JAVA_CLIENTS = "--together --systems balsa,etcd,zookeeper,zookeeper-delay-12";
 
     final String title;
     final String introduction;
