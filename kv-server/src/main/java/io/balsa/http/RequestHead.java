@@ -212,7 +212,7 @@ public final class RequestHead {
             cluster = value;
         } else if (name.equalsIgnoreCase("Raft-Forward")) {
             forward = value.equalsIgnoreCase("true");
-            if (!forward && !value.equals("false")) {
+            if (!forward && !value.equalsIgnoreCase("false")) {
                 throw bad("the Raft-Forward header must be true or false");
             }
         }

@@ -120,6 +120,8 @@ class ServersContractTest {
             assertThat(server.put("/v1/kv/a?forward=false", "1", "Raft-Forward", "true")
                             .status())
                     .isEqualTo(307);
+            assertThat(server.put("/v1/kv/a", "1", "Raft-Forward", "False").status())
+                    .isEqualTo(307);
             assertThat(server.put("/v1/kv/a", "1", "Raft-Forward", "yes").status())
                     .isEqualTo(400);
         }
