@@ -16,7 +16,7 @@ enum Section {
             "Small values",
             """
             Values have 256 bytes, and each system is used through its Java client. Balsa's client batches concurrent calls.
-            Gets are linearizable; ZooKeeper's are a `sync` and a read. "Delay" is ZooKeeper's `flushDelay` in milliseconds,
+            Gets are linearizable, except ZooKeeper's `sync` and read. "Delay" is ZooKeeper's `flushDelay` in milliseconds,
             which trades one caller's latency for larger batches.""",
             Section.JAVA_CLIENTS + " --workloads put,get --clients 256,16,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",
