@@ -167,11 +167,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         if (tls != null) {
             api.useTls(tls);
         }
-        port = api.start(vertx, instances)
-                .toCompletionStage()
-                .toCompletableFuture()
-                .orTimeout(20, TimeUnit.SECONDS)
-                .join();
+        port = resultOf(api.start(vertx, instances));
     }
 
     public TestServer() {
@@ -315,16 +311,21 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 : path.startsWith("/v1/cluster/elections/") ? "/v1/cluster/elections/{term}" : path;
     }
 
+    /** Closes the listeners first, because they need Raft's event loop to close the connections that moved there. */
     @Override
     public void close() {
-        Future.join(
-                        vertx.close(),
-                        raft == null ? Future.succeededFuture() : raft.owner().close())
-                .toCompletionStage()
+        resultOf(vertx.close());
+        if (raft != null) {
+            resultOf(raft.owner().close());
+        }
+        node.close();
+        metrics.close();
+    }
+
+    private static <T> T resultOf(Future<T> future) {
+        return future.toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(20, TimeUnit.SECONDS)
                 .join();
-        node.close();
-        metrics.close();
     }
 }
