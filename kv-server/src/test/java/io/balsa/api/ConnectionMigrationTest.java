@@ -223,9 +223,9 @@ class ConnectionMigrationTest {
         try (RawConnection wire = wire()) {
             server.node.hold();
             long reads = server.node.reads();
-            wire.send(get("/v1/kv/under-way"));
+            // Sent together, so that the server reads the put before it can respond to the get.
+            wire.send(get("/v1/kv/under-way") + put("under-way", "x"));
             await().until(() -> server.node.reads() == reads + 1);
-            wire.send(put("under-way", "x"));
             server.node.release();
             assertThat(wire.readResponse()).startsWith("HTTP/1.1 404 ");
             assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
