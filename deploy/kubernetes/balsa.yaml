@@ -197,7 +197,7 @@ spec:
               app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
-          image: "balsa:0.5.0"
+          image: "balsa:0.6.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
