@@ -898,10 +898,12 @@ public final class BalsaClient implements AutoCloseable {
      * @param query the keys to select
      * @param options overrides of the client's defaults for this call
      * @return a stream of the matching entries
-     * @throws NotAppliedException if a page cannot be read; consuming the stream can also throw it
+     * @throws NotAppliedException if a page cannot be read; consuming the stream can also throw it, with the code
+     *     {@code cluster_replaced} if the first page came from a cluster that has since been replaced
      */
     public Stream<KeyValue> list(ListQuery query, CallOption... options) {
-        return KeyCalls.allPages(query, next -> listPage(next, options));
+        ReadSeries pages = new ReadSeries(calls);
+        return KeyCalls.allPages(query, next -> pages.await(KeyCalls.page(next, calls.options(options))));
     }
 
     /**
@@ -1543,7 +1545,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws IllegalArgumentException if the revision is negative
      */
     public RevisionView at(long revision) {
-        return new RevisionView(calls, revision);
+        return new RevisionView(calls, new ReadSeries(calls), revision);
     }
 
     /**

@@ -78,38 +78,45 @@ final class Calls implements AutoCloseable {
         FUTURE
     }
 
+    /** Ties a call to a cluster. Once that is replaced, the call fails with {@code code} and {@code reason}. */
+    record Pin(Cluster cluster, String code, String reason) {}
+
     /**
      * An operation with its options.
      *
      * @param leases the leases that must be alive for the call to start
-     * @param grantor the cluster that granted the lease to which the call refers, or null if any cluster may serve it
+     * @param pin the only cluster that may serve the call, or null for any
      * @param onServed receives the cluster that has served the call, before the result is delivered
      */
     record Call<T>(
             Operation<T> operation,
             CallOptions options,
             List<Lease> leases,
-            @Nullable Cluster grantor,
+            @Nullable Pin pin,
             Consumer<Cluster> onServed) {
         Call(Operation<T> operation, CallOptions options) {
             this(operation, options, List.of(), null, cluster -> {});
         }
 
         Call<T> requiring(List<Lease> needed) {
-            return new Call<>(operation, options, needed, grantor, onServed);
+            return new Call<>(operation, options, needed, pin, onServed);
         }
 
         /** Returns a copy that fails with {@code lease_not_found} once {@code cluster} is replaced. */
         Call<T> onlyIn(Cluster cluster) {
-            return new Call<>(operation, options, leases, cluster, onServed);
+            return pinned(new Pin(cluster, "lease_not_found", RenewingLease.CLUSTER_REPLACED));
+        }
+
+        Call<T> pinned(Pin to) {
+            return new Call<>(operation, options, leases, to, onServed);
         }
 
         Call<T> reportingCluster(Consumer<Cluster> listener) {
-            return new Call<>(operation, options, leases, grantor, listener);
+            return new Call<>(operation, options, leases, pin, listener);
         }
 
         Call<T> with(Operation<T> changed) {
-            return new Call<>(changed, options, leases, grantor, onServed);
+            return new Call<>(changed, options, leases, pin, onServed);
         }
     }
 
@@ -282,11 +289,11 @@ final class Calls implements AutoCloseable {
         return begin(invocation, observed, delivered);
     }
 
-    /** Throws if a lease that the call needs is lost. */
+    /** Throws if the cluster or a lease that the call needs is lost. */
     static void checkLeases(Call<?> call) {
-        if (call.grantor() != null && call.grantor().isReplaced()) {
-            throw new NotAppliedException(
-                    "lease_not_found", call.operation().name() + ": not applied: " + RenewingLease.CLUSTER_REPLACED);
+        Pin pin = call.pin();
+        if (pin != null && pin.cluster().isReplaced()) {
+            throw new NotAppliedException(pin.code(), call.operation().name() + ": not applied: " + pin.reason());
         }
         for (Lease lease : call.leases()) {
             // A resigning leader may still write, because its lease holds the lock until its task has ended.

@@ -47,6 +47,7 @@ public final class ClientBuilder {
     private int connectionsPerEndpointMax = CONNECTIONS_PER_ENDPOINT_MAX;
     private int inFlightMax = IN_FLIGHT_MAX;
     private boolean discovery = true;
+    private boolean followReplacement = true;
     private boolean releaseLocksOnClose;
     private boolean batching = true;
     private @Nullable Executor callbackExecutor;
@@ -268,6 +269,19 @@ public final class ClientBuilder {
     }
 
     /**
+     * Sets whether the client continues in a cluster that has replaced its own at the endpoints, as after a restore.
+     * The default is true. If false, calls fail with the code {@code cluster_replaced} until the original cluster
+     * responds again.
+     *
+     * @param enabled whether to follow a replacement
+     * @return this builder
+     */
+    public ClientBuilder followReplacement(boolean enabled) {
+        followReplacement = enabled;
+        return this;
+    }
+
+    /**
      * Sets whether concurrent single-key calls are combined into batch requests. The default is true. Calls that start
      * while a request is in flight are sent together in the next request. This increases throughput and does not change
      * results.
@@ -358,7 +372,7 @@ public final class ClientBuilder {
                 observing);
         TimerThread timer = new TimerThread();
         Scheduler clock = callClock == null ? timer : callClock;
-        Endpoints known = new Endpoints(parsed, discovery, clock::nanoTime);
+        Endpoints known = new Endpoints(parsed, discovery, followReplacement, clock::nanoTime);
         CallOptions defaults = new CallOptions(deadline, consistency, null, null, null, known::newestRevision);
         Calls calls = new Calls(
                 known,

@@ -4,6 +4,7 @@ import io.balsa.client.internal.protocol.Problem;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +59,12 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
      */
     public RevisionView pin(CallOption... options) {
-        HistoryStatus status = status(options);
+        ReadSeries reads = new ReadSeries(calls);
+        HistoryStatus status = reads.await(HistoryCalls.status(calls.options(options)));
         if (!status.enabled()) {
             throw new NotAppliedException(Problem.HISTORY_OFF, "history is off; turn it on with 'balsa history on'");
         }
-        return new RevisionView(calls, status.revision());
+        return new RevisionView(calls, reads, status.revision());
     }
 
     /**
@@ -90,10 +92,13 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
      */
     public Stream<KeyVersion> versions(Key key, CallOption... options) {
+        ReadSeries pages = new ReadSeries(calls);
+        Function<@Nullable String, VersionPage> fetch =
+                cursor -> pages.await(HistoryCalls.versions(key, PAGE_SIZE, cursor, calls.options(options)));
         return Stream.iterate(
-                        versionsPage(key, PAGE_SIZE, null, options),
+                        fetch.apply(null),
                         page -> page != null,
-                        page -> page.more() ? versionsPage(key, PAGE_SIZE, page.cursor(), options) : null)
+                        page -> page.more() ? fetch.apply(page.cursor()) : null)
                 .flatMap(page -> page.items().stream());
     }
 
@@ -151,7 +156,8 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code future_revision} for a time in the future
      */
     public RevisionView at(Instant time, CallOption... options) {
-        return new RevisionView(calls, calls.await(HistoryCalls.revisionAt(time, calls.options(options))));
+        ReadSeries reads = new ReadSeries(calls);
+        return new RevisionView(calls, reads, reads.await(HistoryCalls.revisionAt(time, calls.options(options))));
     }
 
     /**

@@ -125,7 +125,7 @@ final class Invocation<T> {
         CallOptions options = call.options();
         this.call = call;
         this.operation = call.operation();
-        this.cluster = call.grantor() == null ? endpoints.cluster() : call.grantor();
+        this.cluster = call.pin() == null ? endpoints.cluster() : call.pin().cluster();
         this.idempotencyKey = options.idempotencyKey();
         this.retryable = operation.reads() || idempotencyKey != null;
         this.wantsLeader = !operation.reads() || options.consistency() == Consistency.LEASE;
@@ -311,10 +311,10 @@ final class Invocation<T> {
         Endpoint chosen;
         synchronized (this) {
             chosen = endpoints.choose(wantsLeader, triedThisRound);
-            if (chosen == null) {
-                pause(Duration.ZERO);
-                return;
-            }
+        }
+        if (chosen == null) {
+            allServersFailed();
+            return;
         }
         if (operation.reads() || !endpoints.isUncertain(chosen)) {
             attempt(chosen);
@@ -331,6 +331,15 @@ final class Invocation<T> {
         });
     }
 
+    private void allServersFailed() {
+        String replacement = cluster.declinedReplacement();
+        if (replacement == null) {
+            pause(Duration.ZERO);
+        } else {
+            end(Cluster.REPLACED, replacement);
+        }
+    }
+
     private void searchLeader(Consumer<LeaderSearch.Found> next) {
         if (enter(Phase.SEARCHING_LEADER)) {
             var unused = leaderSearch.find().thenAccept(found -> guarded(() -> next.accept(found)));
@@ -340,7 +349,7 @@ final class Invocation<T> {
     /** Moves the call to the cluster that has replaced its own. If that is unsafe, fails the call and returns false. */
     private boolean followReplacement() {
         if (maybeApplied()) {
-            end("cluster_replaced", "the cluster was replaced, and the write is not retried in the new one");
+            end(Cluster.REPLACED, "the cluster was replaced, and the write is not retried in the new one");
             return false;
         }
         try {

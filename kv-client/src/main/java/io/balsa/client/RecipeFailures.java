@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import java.time.Duration;
 import java.util.Set;
@@ -9,7 +10,7 @@ final class RecipeFailures {
     private static final Set<String> TRANSIENT =
             Set.of("deadline", "no_answer", "unreachable", "leader_changed", "tls_failed", "client_busy");
     private static final Set<String> ENTRY_LOST =
-            Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten", "cluster_replaced");
+            Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten");
     private static final Set<String> AFTER_CLOSE = Set.of("closed", "lease_lost", "fence_lost");
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
@@ -33,7 +34,9 @@ final class RecipeFailures {
      * example after a long outage or a restore.
      */
     static boolean isEntryLost(Throwable failure) {
-        return ENTRY_LOST.contains(code(failure));
+        // With the outcome "not applied", this code means that the client may not follow, so rejoining is futile.
+        return ENTRY_LOST.contains(code(failure))
+                || (failure instanceof UnknownOutcomeException && code(failure).equals(Cluster.REPLACED));
     }
 
     /** Returns whether closing the client, which also gives up its leases, explains a failure. */

@@ -268,6 +268,10 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             lose(why);
             return;
         }
+        if (RecipeFailures.code(failure).equals(Cluster.REPLACED)) {
+            lose(CLUSTER_REPLACED);
+            return;
+        }
         if (failure instanceof BalsaException refused && Problem.isDenial(refused.code())) {
             lose("the lease renewal was denied: " + why);
             return;

@@ -22,10 +22,12 @@ import java.util.stream.Stream;
  */
 public final class RevisionView {
     private final Calls calls;
+    private final ReadSeries reads;
     private final long revision;
 
-    RevisionView(Calls calls, long revision) {
+    RevisionView(Calls calls, ReadSeries reads, long revision) {
         this.calls = calls;
+        this.reads = reads;
         this.revision = HistoryCalls.checked(revision);
     }
 
@@ -57,7 +59,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public Optional<KeyValue> get(Key key, CallOption... options) {
-        return calls.await(KeyCalls.getAt(key, revision, calls.options(options)));
+        return reads.await(KeyCalls.getAt(key, revision, calls.options(options)));
     }
 
     /**
@@ -79,7 +81,7 @@ public final class RevisionView {
      * @return a future that completes with the value and its metadata, or empty if the key did not exist
      */
     public CompletableFuture<Optional<KeyValue>> getAsync(Key key, CallOption... options) {
-        return calls.start(KeyCalls.getAt(key, revision, calls.options(options)));
+        return reads.start(KeyCalls.getAt(key, revision, calls.options(options)));
     }
 
     /**
@@ -92,7 +94,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public Page listPage(ListQuery query, CallOption... options) {
-        return calls.await(KeyCalls.page(query, revision, calls.options(options)));
+        return reads.await(KeyCalls.page(query, revision, calls.options(options)));
     }
 
     /**
@@ -103,7 +105,7 @@ public final class RevisionView {
      * @return a future that completes with the page
      */
     public CompletableFuture<Page> listPageAsync(ListQuery query, CallOption... options) {
-        return calls.start(KeyCalls.page(query, revision, calls.options(options)));
+        return reads.start(KeyCalls.page(query, revision, calls.options(options)));
     }
 
     /**
@@ -129,7 +131,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public KeyCount count(ListQuery query, CallOption... options) {
-        return calls.await(KeyCalls.count(query, revision, calls.options(options)));
+        return reads.await(KeyCalls.count(query, revision, calls.options(options)));
     }
 
     /**
@@ -140,6 +142,6 @@ public final class RevisionView {
      * @return a future that completes with the number of keys
      */
     public CompletableFuture<KeyCount> countAsync(ListQuery query, CallOption... options) {
-        return calls.start(KeyCalls.count(query, revision, calls.options(options)));
+        return reads.start(KeyCalls.count(query, revision, calls.options(options)));
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class Waiter implements AutoCloseable {
                 return retry(() -> calls.leases().grantRenewing(ttl, calls.options()));
             } catch (UnknownOutcomeException unknown) {
                 // Whether or not the old cluster granted a lease, the new one has none.
-                if (!unknown.code().equals("cluster_replaced")) {
+                if (!unknown.code().equals(Cluster.REPLACED)) {
                     throw unknown;
                 }
                 checkMayRejoin();

@@ -158,7 +158,7 @@ final class RoutingTest {
     @Test
     void formerMembersAreDroppedButConfiguredEndpointsAreKept() {
         Endpoint given = Endpoint.parse("http://given");
-        Endpoints endpoints = new Endpoints(List.of(given), true, System::nanoTime);
+        Endpoints endpoints = new Endpoints(List.of(given), true, true, System::nanoTime);
         for (int i = 0; i < 40; i++) {
             endpoints.add(Endpoint.parse("http://member" + i));
             endpoints.failed(Objects.requireNonNull(endpoints.choose(false, Set.of())));

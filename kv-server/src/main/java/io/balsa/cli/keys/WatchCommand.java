@@ -75,7 +75,7 @@ public final class WatchCommand implements Callable<Integer> {
         watched = from == null ? watched : watched.from(from);
         watched = previous ? watched.withPrevious() : watched;
         Printer printer = new Printer(Objects.requireNonNull(spec).commandLine());
-        try (BalsaClient client = options.open()) {
+        try (BalsaClient client = options.builder().followReplacement(true).build()) {
             client.watch(watched, printer);
             printer.finished.await();
         }

@@ -66,7 +66,7 @@ abstract class LockedCommand implements Callable<Integer> {
 
     /**
      * Returns whether to exit with an error if the lock's holder cannot be looked up at startup. If false, the failure
-     * is only printed.
+     * is only printed, and the command also continues in a cluster that replaces its own.
      */
     abstract boolean needsServers();
 
@@ -78,7 +78,8 @@ abstract class LockedCommand implements Callable<Integer> {
         checkOptions();
         Platform.CURRENT.requireIntactArguments(command);
         try (Supervisor supervisor = new Supervisor(ttl, this::printError);
-                BalsaClient client = options.open()) {
+                BalsaClient client =
+                        options.builder().followReplacement(!needsServers()).build()) {
             DistributedLock lock = client.lock(name).ttl(ttl).value(value);
             printHolder(lock);
             return run(lock, supervisor);

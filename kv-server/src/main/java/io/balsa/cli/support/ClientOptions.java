@@ -102,10 +102,16 @@ public final class ClientOptions {
         return builder().build();
     }
 
-    /** Returns a builder configured with these options, for further customization. */
+    /**
+     * Returns a builder configured with these options, for further customization. Its client does not follow a replaced
+     * cluster, so that a job never finishes in another cluster than it began in.
+     */
     public ClientBuilder builder() {
-        ClientBuilder builder =
-                BalsaClient.builder().endpoints(endpoints).deadline(timeout).consistency(consistency);
+        ClientBuilder builder = BalsaClient.builder()
+                .endpoints(endpoints)
+                .deadline(timeout)
+                .consistency(consistency)
+                .followReplacement(false);
         Path trusted = file(authorities);
         if (trusted != null) {
             builder.trust(trusted);

@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Whatever is valid in only one cluster, such as a lease ID, is sent with that instance. Thread-safe.
  */
 public final class Cluster implements ExpectedCluster {
+    /** The error code of a call that cannot continue in the cluster that has replaced its own. */
+    public static final String REPLACED = "cluster_replaced";
+
     private final Endpoints endpoints;
     private volatile String uuid;
     private volatile boolean hasServed;
     private volatile boolean isReplaced;
+    private volatile @Nullable String declinedReplacement;
 
     Cluster(Endpoints endpoints, String uuid) {
         this.endpoints = endpoints;
@@ -32,6 +36,15 @@ public final class Cluster implements ExpectedCluster {
 
     void markReplaced() {
         isReplaced = true;
+    }
+
+    /** Describes the replacement that the client may not follow, or returns null if there is none. */
+    public @Nullable String declinedReplacement() {
+        return declinedReplacement;
+    }
+
+    void declineReplacement(String description) {
+        declinedReplacement = description;
     }
 
     /** Returns whether the client has seen this cluster with a leader, or has watched keys in it. */
@@ -53,6 +66,7 @@ public final class Cluster implements ExpectedCluster {
             learn(actualUuid);
         }
         if (uuid.isEmpty() || uuid.equals(actualUuid)) {
+            declinedReplacement = null;
             if (hasLeader && !hasServed) {
                 hasServed = true;
             }

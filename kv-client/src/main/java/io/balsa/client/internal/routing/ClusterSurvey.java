@@ -118,6 +118,9 @@ public final class ClusterSurvey {
             } else if (isStillServed || others.size() > 1) {
                 ended("the endpoints belong to different clusters, and this client uses only " + own.uuid() + ": "
                         + describe());
+            } else if (!endpoints.followsReplacement() && own.hasServed()) {
+                own.declineReplacement("cluster " + own.uuid() + " was replaced: " + describe());
+                ended("");
             } else {
                 ended("cluster " + own.uuid() + " was replaced: " + describe() + ". This client continues with the new"
                         + " cluster; its leases and locks are lost, and its watches and caches are reset");

@@ -33,6 +33,7 @@ public final class Endpoints {
 
     private final int configured;
     private final boolean learns;
+    private final boolean followsReplacement;
     private final LongSupplier nanoTime;
     private final Map<Endpoint, Long> respondedAtNanos = new ConcurrentHashMap<>();
     private final AtomicLong newestRevision = new AtomicLong();
@@ -56,17 +57,18 @@ public final class Endpoints {
     /** The presumed leader, or null. Also read without the lock. */
     private volatile @Nullable Endpoint leader;
 
-    public Endpoints(List<Endpoint> configured, boolean learns, LongSupplier nanoTime) {
+    public Endpoints(List<Endpoint> configured, boolean learns, boolean followsReplacement, LongSupplier nanoTime) {
         this.known = new ArrayList<>(configured.stream().distinct().toList());
         this.configured = known.size();
         this.learns = learns;
+        this.followsReplacement = followsReplacement;
         this.nanoTime = nanoTime;
         this.preferred = ThreadLocalRandom.current().nextInt(known.size());
     }
 
     /** Returns an instance with a single endpoint, which never learns others. */
     public static Endpoints only(Endpoint endpoint) {
-        return new Endpoints(List.of(endpoint), false, System::nanoTime);
+        return new Endpoints(List.of(endpoint), false, false, System::nanoTime);
     }
 
     /** Returns the cluster that new requests must expect. */
@@ -124,6 +126,10 @@ public final class Endpoints {
     /** Returns whether the discovery setting allows this client to connect to the endpoint. */
     synchronized boolean mayUse(Endpoint endpoint) {
         return learns || known.contains(endpoint);
+    }
+
+    boolean followsReplacement() {
+        return followsReplacement;
     }
 
     boolean learns() {

@@ -1,0 +1,37 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.routing.Cluster;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps related reads, such as the pages of a listing, in the cluster that served the first. Their cursors and
+ * revisions mean nothing in another cluster. Thread-safe.
+ */
+final class ReadSeries {
+    private final Calls calls;
+    private final AtomicReference<Calls.@Nullable Pin> pin = new AtomicReference<>();
+
+    ReadSeries(Calls calls) {
+        this.calls = calls;
+    }
+
+    <T> T await(Calls.Call<T> read) {
+        return calls.await(inSeries(read));
+    }
+
+    <T> CompletableFuture<T> start(Calls.Call<T> read) {
+        return calls.start(inSeries(read));
+    }
+
+    private <T> Calls.Call<T> inSeries(Calls.Call<T> read) {
+        Calls.Pin first = pin.get();
+        return first == null ? read.reportingCluster(this::servedBy) : read.pinned(first);
+    }
+
+    private void servedBy(Cluster cluster) {
+        pin.compareAndSet(
+                null, new Calls.Pin(cluster, Cluster.REPLACED, "the cluster that served the first read was replaced"));
+    }
+}
