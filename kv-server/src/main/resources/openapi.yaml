@@ -10,6 +10,10 @@ info:
     * Keys are 1 to 4,096 bytes. A key that is not valid UTF-8 is percent-encoded in URLs. In JSON, it is base64-encoded and has
       `"keyEncoding":"base64"`; batches cannot contain it. In a path, `a%2Fb` and `a/b` are the same key, and `+` is a literal plus sign. If your
       client or proxy normalizes paths (`//`, `/./`, `/../`), use the `?key=` parameter instead.
+    * Other names can also be in the query: `/v1/locks?name=N`, `/v1/users?name=N` and `/v1/roles?name=N` are equivalent to
+      `/v1/locks/N`, `/v1/users/N` and `/v1/roles/N`, and `/v1/tokens?name=N` to `/v1/users/N/tokens`.
+    * A proxy may repeat a PUT or DELETE, which can apply it twice or falsify its outcome. To prevent that, send it as a POST with the
+      query parameter `method=PUT` or `method=DELETE`. The server treats such a request like one with that method.
     * In a query string, encode a plus sign as `%2B` and a space as `%20`. An unencoded `+` is ambiguous and is rejected with
       400. If the same value also contains `%20`, the `+` is accepted as a plus sign.
     * The revision is a 64-bit counter for the entire store. A key's ETag is its `modRevision` in quotes, such as `"57"`. If the

@@ -87,6 +87,8 @@ export async function get(path, parameters = {}) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
-  const response = await send('v1/kv', { ...parameters, forward: true }, { method, headers, body: body ?? null, signal });
+  // Proxies do not repeat a POST. Its content type passes the cross-site check even if a proxy changes the Host header.
+  const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
+  const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
   return parse(await response.text());
 }

@@ -89,10 +89,13 @@ public final class Exchange {
         }
         Parameters given = Parameters.of(target, pathEnd == target.length() ? -1 : pathEnd, routes);
         parameters = given;
+        boolean isPost = MethodOverride.isUsed(request.method(), given)
+                || request.method().equals(HttpMethod.POST);
         Resource selected = resource.select(given);
         resource = selected;
         Route found = selected.route(request.method());
         if (found == null) {
+            selected.requireVariable();
             String allowed = selected.allowed();
             response.header(Headers.ALLOW, allowed);
             throw new Refused(Problem.of(
@@ -103,7 +106,7 @@ public final class Exchange {
         found.check(given, read);
         String origin = read.origin();
         if (origin != null
-                && request.method().equals(HttpMethod.POST)
+                && isPost
                 && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
             throw new Refused(Problem.crossSite(origin));
         }

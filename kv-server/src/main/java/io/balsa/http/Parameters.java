@@ -90,7 +90,9 @@ public final class Parameters {
     @Nullable
     String firstUnsupported(List<Parameter> known, @Nullable Parameter also) {
         for (Entry given = last; given != null; given = given.before) {
-            if (!known.contains(given.name) && !given.name.equals(also)) {
+            if (!known.contains(given.name)
+                    && !given.name.equals(also)
+                    && !given.name.equals(MethodOverride.PARAMETER)) {
                 return given.name.name();
             }
         }

@@ -85,6 +85,14 @@ final class Resource {
         return named;
     }
 
+    /** Throws {@link Refused} if this path serves only requests that have the variable in the query. */
+    void requireVariable() {
+        if (routes.isEmpty() && parameter != null) {
+            throw new Refused(
+                    Problem.of(Problem.NOT_FOUND, template + " needs the parameter '" + parameter.name() + "'"));
+        }
+    }
+
     /** Returns the route for {@code method}, or null if there is none. HEAD uses the GET route. */
     @Nullable
     Route route(HttpMethod method) {

@@ -46,7 +46,7 @@ public final class Routes {
     private final Loop loop;
     private final Map<String, Resource> constant = new HashMap<>();
     private final List<Resource> variable = new ArrayList<>();
-    private final List<Parameter> parameters = new ArrayList<>();
+    private final List<Parameter> parameters = new ArrayList<>(List.of(MethodOverride.PARAMETER));
     private final List<CommonHeader> commonHeaders = new ArrayList<>();
     private final List<Route> registered = new ArrayList<>();
     private @Nullable Guard guard;
@@ -139,14 +139,17 @@ public final class Routes {
     }
 
     /**
-     * Also accepts the variable of {@code template} in the query, for client libraries that normalize paths:
+     * Also accepts the variable of {@code template} in the query, for proxies and libraries that normalize paths:
      * {@code /v1/kv?key=a} is equivalent to {@code /v1/kv/a}.
      */
     public void allowVariableInQuery(String template) {
-        Resource resource = resource(template);
+        allowVariableInQuery(template, template.substring(0, template.indexOf("/{")));
+    }
+
+    /** Like {@link #allowVariableInQuery(String)}, at the given path. */
+    public void allowVariableInQuery(String template, String path) {
         String name = template.substring(template.indexOf('{') + 1, template.indexOf('}'));
-        resource.allowVariableInQuery(
-                new Parameter(name), resource(resource.prefix.substring(0, resource.prefix.length() - 1)));
+        resource(template).allowVariableInQuery(new Parameter(name), resource(path));
     }
 
     /** Adds a header to every response, including errors. */

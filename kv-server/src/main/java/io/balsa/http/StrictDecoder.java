@@ -89,6 +89,7 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
             atLineStart = false;
             if (message instanceof HttpRequest request) {
                 request.setUri(RequestTarget.pathOf(request.uri()));
+                MethodOverride.apply(request);
             }
         }
         if (decoded instanceof LastHttpContent) {

@@ -104,6 +104,9 @@ public final class AccessService implements Service {
                 .parameters(TIMEOUT)
                 .audited()
                 .redirectsEarly(gateway::redirects);
+        routes.allowVariableInQuery(ROLE);
+        routes.allowVariableInQuery(USER);
+        routes.allowVariableInQuery(USER + "/tokens", "/v1/tokens");
         routes.delete("/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange))))
                 .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)

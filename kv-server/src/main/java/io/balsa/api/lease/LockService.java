@@ -88,6 +88,7 @@ public final class LockService implements Service {
         routes.get(LOCKS, this::list)
                 .requires(RoutePermission.READ_LOCK)
                 .parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
+        routes.allowVariableInQuery(LOCK);
     }
 
     private void acquire(Exchange exchange) {

@@ -132,7 +132,11 @@ public final class Surveyor implements AutoCloseable {
 
     /** Queries a user's tokens with a stale read. */
     public Response tokens(Server server, String user) {
-        return query.get(server.url(), "/v1/users/" + user.replace(" ", "%20") + "/tokens?consistency=stale", "items");
+        // A proxy would resolve the names "." and ".." in a path, but older servers accept no name in the query.
+        String start = user.matches("\\.\\.?")
+                ? "/v1/tokens?name=" + user + "&"
+                : "/v1/users/" + user.replace(" ", "%20") + "/tokens?";
+        return query.get(server.url(), start + "consistency=stale", "items");
     }
 
     private long deadline() {
