@@ -75,7 +75,7 @@ final class RoundsTest {
         public List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException {
             HttpServer created = HttpServer.create(self.client(), 0);
             created.createContext("/", exchange -> {
-                if (exchange.getRequestURI().getPath().startsWith("/v1/kv/")) {
+                if (exchange.getRequestURI().getPath().startsWith("/v1/kv")) {
                     firstNanos.putIfAbsent(exchange.getRequestMethod(), System.nanoTime());
                 }
                 exchange.getRequestBody().readAllBytes();
@@ -144,7 +144,7 @@ final class RoundsTest {
         long end = System.nanoTime();
         assertThat(results.runs()).extracting(Run::workload).containsExactly("put", "get");
         assertThat(results.notes()).containsExactly("idle does not support the workload kubernetes");
-        long put = firstNanos.getOrDefault("PUT", end);
+        long put = firstNanos.getOrDefault("POST", end);
         long get = firstNanos.getOrDefault("GET", end);
         Duration oneLoad = WARM_UP.plus(MEASURED);
         assertThat(Duration.ofNanos(get - put)).isGreaterThan(SETTLE.plus(oneLoad));

@@ -183,6 +183,10 @@ final class Calls implements AutoCloseable {
         return options != null && options.length == 0 ? defaults : defaults.with(options);
     }
 
+    Cluster cluster() {
+        return endpoints.cluster();
+    }
+
     Watches watches() {
         return watches;
     }

@@ -360,6 +360,9 @@ public final class ClientBuilder {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("at least one endpoint is required, such as http://host:port");
         }
+        // A comma in a password splits a list of URLs. Reject the last part first, so that no message quotes the
+        // others.
+        endpoints.stream().filter(url -> url.contains("@")).forEach(Endpoint::parse);
         List<Endpoint> parsed = endpoints.stream().map(Endpoint::parse).toList();
         TokenSource credentials = credentials();
         Observers observing = observers.isEmpty() ? Observers.NONE : new Observers(observers);

@@ -10,6 +10,7 @@ import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.protocol.ProxySafeForm;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
@@ -104,6 +105,9 @@ final class Invocation<T> {
     private int possiblyApplied;
 
     private @Nullable Endpoint currentEndpoint;
+    /** Whether the current attempt has the {@link ProxySafeForm}. */
+    private boolean isProxySafe;
+
     private long sentAtNanos;
     /** When the current attempt read the token, in real time as {@link TokenSource} measures it. */
     private long tokenReadAtNanos;
@@ -378,7 +382,8 @@ final class Invocation<T> {
             // attempt.
             tokenReadAtNanos = System.nanoTime();
             sentAtNanos = timer.nanoTime();
-            started = sender.open(endpoint, operation, cluster);
+            isProxySafe = !endpoints.isOlderRelease(endpoint);
+            started = sender.open(endpoint, isProxySafe ? operation.proxySafe() : operation, cluster);
             currentEndpoint = endpoint;
             exchange = started;
             possiblyApplied++;
@@ -623,6 +628,11 @@ final class Invocation<T> {
             succeed(endpoint, reply);
             return;
         }
+        if (needsOriginalForm(refused.problem())) {
+            endpoints.markOlderRelease(endpoint);
+            attempt(endpoint);
+            return;
+        }
         boolean busy = reply.status() == 429;
         synchronized (this) {
             attempts.add(endpoint, refused.text());
@@ -641,6 +651,10 @@ final class Invocation<T> {
         } else {
             end(code.isEmpty() ? "http_" + reply.status() : code, refused);
         }
+    }
+
+    private synchronized boolean needsOriginalForm(Problem problem) {
+        return isProxySafe && ProxySafeForm.isUnsupported(operation, problem);
     }
 
     private void end(String code, Outcome.Refused refused) {

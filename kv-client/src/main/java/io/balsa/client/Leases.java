@@ -104,8 +104,7 @@ final class Leases implements AutoCloseable {
         String name = lock.name();
         String operation = "lock " + OneLine.of(name);
         calls.await(operation, () -> releases.pending(name));
-        Calls.Call<LockCalls.LockResponse> call =
-                LockCalls.acquire(name, lock.ttl(), lock.value(), false, newIdempotentOptions());
+        Calls.Call<LockCalls.LockResponse> call = lockRequest(lock, false, newIdempotentOptions());
         Function<RenewingLease, Held> hold =
                 lease -> new HeldLock(name, observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
         try {
@@ -119,6 +118,17 @@ final class Leases implements AutoCloseable {
             }
             throw refused;
         }
+    }
+
+    Calls.Call<LockCalls.LockResponse> lockRequest(DistributedLock lock, boolean queues, CallOptions options) {
+        Cluster cluster = calls.cluster();
+        return LockCalls.acquire(
+                lock.name(),
+                lock.ttl(),
+                lock.value(),
+                queues,
+                options,
+                lease -> releases.release(lease.id(), cluster, lease.ttl(), null));
     }
 
     /** Returns options with a new idempotency key, to share between all retries of one operation. */

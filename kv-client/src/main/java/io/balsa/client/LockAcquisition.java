@@ -155,9 +155,9 @@ final class LockAcquisition {
         // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
-        CompletableFuture<LockCalls.LockResponse> response = leases.start(LockCalls.acquire(
-                        lock.name(), lock.ttl(), lock.value(), true, options.with(CallOption.deadline(deadline)))
-                .reportingCluster(cluster -> grantor = cluster));
+        CompletableFuture<LockCalls.LockResponse> response =
+                leases.start(leases.lockRequest(lock, true, options.with(CallOption.deadline(deadline)))
+                        .reportingCluster(cluster -> grantor = cluster));
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure == null) {
                 onEntryCreated(lockResponse);

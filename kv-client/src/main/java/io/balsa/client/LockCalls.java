@@ -9,6 +9,7 @@ import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.JsonBytes;
+import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for locks. */
@@ -33,13 +35,21 @@ final class LockCalls {
      *
      * @param holds true if the lease holds the lock, or false if it is waiting in the queue
      */
-    record LockResponse(LeaseCalls.Granted lease, boolean holds) {
+    record LockResponse(String name, LeaseCalls.Granted lease, boolean holds) {
         static LockResponse read(HttpTransport.Reply reply) throws IOException {
             NumberFields numbers = new NumberFields();
-            Responses.object(reply, numbers);
+            StringBuilder name = new StringBuilder();
+            Responses.object(reply, (field, json) -> {
+                if (field.equals("name")) {
+                    name.append(json.getText());
+                } else {
+                    numbers.read(field, json);
+                }
+            });
             boolean holds = reply.status() == 201;
             Duration ttl = Duration.ofMillis(numbers.need("ttlMillis"));
-            return new LockResponse(new LeaseCalls.Granted(numbers.need(holds ? "fence" : "lease"), ttl), holds);
+            return new LockResponse(
+                    name.toString(), new LeaseCalls.Granted(numbers.need(holds ? "fence" : "lease"), ttl), holds);
         }
     }
 
@@ -48,9 +58,15 @@ final class LockCalls {
      *
      * @param queues whether to join the queue if the lock is held, instead of failing with {@code lock_held}
      * @param options must contain an idempotency key
+     * @param release revokes a lease that was granted under another name
      */
     static Calls.Call<LockResponse> acquire(
-            String name, Duration ttl, String value, boolean queues, CallOptions options) {
+            String name,
+            Duration ttl,
+            String value,
+            boolean queues,
+            CallOptions options,
+            Consumer<LeaseCalls.Granted> release) {
         JsonBytes json = new JsonBytes(64 + value.length());
         json.raw("{\"ttl\":\"" + Lifetime.text(ttl) + "\",\"value\":");
         json.text(Utf8.encode(value, "value"), Integer.MAX_VALUE);
@@ -72,7 +88,14 @@ final class LockCalls {
                             return new HttpTransport.Request("POST", target, headers, () -> body);
                         },
                         null,
-                        LockResponse::read),
+                        reply -> {
+                            LockResponse response = LockResponse.read(reply);
+                            if (!response.name().equals(name)) {
+                                release.accept(response.lease());
+                                throw renamed(response.name());
+                            }
+                            return response;
+                        }),
                 options);
     }
 
@@ -87,13 +110,22 @@ final class LockCalls {
         RequestTarget target = RequestTarget.lock(name)
                 .with("place", (Object) lease)
                 .with("wait", (Object) (Math.max(1, wait.toMillis()) + "ms"));
-        return new Calls.Call<>(Operation.read("lock", Key.of(name), target, LockCalls::holder), options);
+        return new Calls.Call<>(
+                Operation.read(
+                        "lock", Key.of(name), target, reply -> lock(name, reply).holder()),
+                options);
     }
 
     static Calls.Call<Holder> holder(String name, CallOptions options) {
         RequestTarget target =
                 RequestTarget.lock(name).with(options.consistency()).withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("holder", Key.of(name), target, LockCalls::holder), options);
+        return new Calls.Call<>(
+                Operation.read(
+                        "holder",
+                        Key.of(name),
+                        target,
+                        reply -> lock(name, reply).holder()),
+                options);
     }
 
     static Calls.Call<LockInfo> info(String name, CallOptions options) {
@@ -101,7 +133,7 @@ final class LockCalls {
                 .flag("queue", true)
                 .with(options.consistency())
                 .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("lockInfo", Key.of(name), target, LockResponses::lock), options);
+        return new Calls.Call<>(Operation.read("lockInfo", Key.of(name), target, reply -> lock(name, reply)), options);
     }
 
     static Calls.Call<List<Holder>> holders(String prefix, CallOptions options) {
@@ -133,7 +165,16 @@ final class LockCalls {
         return RequestTarget.path("/v1/locks").with("prefix", (Object) (prefix.isEmpty() ? null : prefix));
     }
 
-    private static Holder holder(HttpTransport.Reply reply) throws IOException {
-        return LockResponses.lock(reply).holder();
+    private static LockInfo lock(String name, HttpTransport.Reply reply) throws IOException {
+        LockInfo lock = LockResponses.lock(reply);
+        if (!lock.holder().name().equals(name)) {
+            throw renamed(lock.holder().name());
+        }
+        return lock;
+    }
+
+    private static IOException renamed(String actual) {
+        return new IOException(
+                "the response is for the lock '" + OneLine.of(actual) + "': a proxy has changed the name");
     }
 }

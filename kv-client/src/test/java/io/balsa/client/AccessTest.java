@@ -69,7 +69,7 @@ final class AccessTest {
                         "PUT /v1/roles/app {\"grants\":[{\"prefix\":\"a\\u000a\\\"\",\"rights\":[\"read\",\"write\"]},"
                                 + "{\"prefix\":\"\",\"rights\":[\"lock\"]}],\"cluster\":\"view\"}");
         access.putRole(Role.named("."));
-        assertThat(asked()).isEqualTo("PUT /v1/roles/%2E {\"grants\":[],\"cluster\":null}");
+        assertThat(asked()).isEqualTo("PUT /v1/roles?name=%2E {\"grants\":[],\"cluster\":null}");
         answer("{\"items\":[" + ROLE + "]}");
         assertThat(access.roles()).containsExactly(role);
         answer("{\"deleted\":0}");

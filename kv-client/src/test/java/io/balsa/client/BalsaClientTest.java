@@ -35,7 +35,7 @@ final class BalsaClientTest {
         assertThat(result).isEqualTo(new PutResult(false, 2, 1, 57));
         FakeServer.Request seen = server.requests().get(0);
         assertThat(seen.method()).isEqualTo("PUT");
-        assertThat(seen.target()).isEqualTo("/v1/kv/a%2Fb");
+        assertThat(seen.target()).isEqualTo("/v1/kv?key=a%2Fb");
         assertThat(seen.body()).isEqualTo("hello\n{\"x\":1}");
         assertThat(seen.header("If-Match") + seen.header("If-None-Match") + seen.header("Idempotency-Key"))
                 .isEmpty();

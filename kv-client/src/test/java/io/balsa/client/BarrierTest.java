@@ -24,9 +24,9 @@ final class BarrierTest {
             assertThat(closed.code()).isEqualTo("barrier_closed");
             assertThat(server.requests().stream().map(Request::body)).anyMatch(body -> body.contains(LEFT));
             assertThat(server.requests().stream()
-                            .map(seen -> seen.method() + " " + seen.target().replaceAll("\\?.*", "")))
+                            .map(seen -> seen.method() + " " + seen.target().replaceAll("[?&]timeout.*", "")))
                     .as("it withdraws, and then checks that it was not counted")
-                    .containsSubsequence("DELETE /v1/leases/7", "GET /v1/kv/barriers%2Fb%2Fopen");
+                    .containsSubsequence("DELETE /v1/leases/7", "GET /v1/kv?key=barriers%2Fb%2Fopen");
         }
     }
 

@@ -277,7 +277,7 @@ final class BatchTest extends BatchFixture {
         BalsaClient client = clientOnManualClock(server.url());
         awaitInFlight(client.putAsync("k", "v"));
         client.putAsync(Key.of(new byte[] {(byte) 0xff}), new byte[0]).get();
-        assertThat(server.requests().get(1).target()).isEqualTo("/v1/kv/%FF");
+        assertThat(server.requests().get(1).target()).isEqualTo("/v1/kv?key=%FF");
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import io.balsa.client.FakeServer.Request;
 import io.balsa.client.FakeServer.Response;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.regex.Pattern;
 /** A fake of the lock API for one lock. Its leases never expire; they must be revoked. */
 final class FakeLocks implements FakeServer.Script {
     private static final Pattern LEASE = Pattern.compile("/v1/leases/([0-9]+)(/keepalive)?.*");
+    private static final Pattern NAME = Pattern.compile("/v1/locks(?:/|\\?name=)([^?&]*).*");
     private static final Pattern PLACE = Pattern.compile(".*[?&]place=([0-9]+).*[?&]wait=([0-9]+)ms.*");
 
     private final List<Long> queue = new ArrayList<>();
@@ -35,6 +38,14 @@ final class FakeLocks implements FakeServer.Script {
 
     @Override
     public Response respond(Request request) throws InterruptedException {
+        Response response = respondForJob(request);
+        Matcher name = NAME.matcher(request.target());
+        String quoted = '"' + (name.matches() ? URLDecoder.decode(name.group(1), StandardCharsets.UTF_8) : "job") + '"';
+        return new Response(
+                response.status(), response.headers(), response.body().replace("\"job\"", quoted));
+    }
+
+    private Response respondForJob(Request request) throws InterruptedException {
         Matcher lease = LEASE.matcher(request.target());
         if (lease.matches()) {
             return handleLease(request.method(), Long.parseLong(lease.group(1)));

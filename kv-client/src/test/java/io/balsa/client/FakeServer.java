@@ -149,8 +149,8 @@ final class FakeServer implements AutoCloseable {
         String body = new String(
                 exchange.getRequestBody().readAllBytes(),
                 isBinary ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
-        Request request = new Request(
-                exchange.getRequestMethod(), exchange.getRequestURI().toString(), headers, body);
+        RequestLine line = RequestLine.of(exchange);
+        Request request = new Request(line.method(), line.target(), headers, body);
         requests.add(request);
         Response response;
         try {

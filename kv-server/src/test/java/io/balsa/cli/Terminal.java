@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.client.RequestLine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -146,8 +147,9 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
 
     private void handle(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        String target = exchange.getRequestURI().toString().replaceAll("timeout=[0-9]+ms&|[?&]timeout=[0-9]+ms", "");
-        StringBuilder request = new StringBuilder(exchange.getRequestMethod() + " " + target + " " + body);
+        RequestLine line = RequestLine.of(exchange);
+        String target = line.target().replaceAll("timeout=[0-9]+ms&|[?&]timeout=[0-9]+ms", "");
+        StringBuilder request = new StringBuilder(line.method() + " " + target + " " + body);
         for (String name : List.of("If-Match", "If-None-Match", "Authorization")) {
             String value = exchange.getRequestHeaders().getFirst(name);
             if (value != null) {

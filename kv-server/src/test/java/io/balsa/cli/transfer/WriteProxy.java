@@ -44,7 +44,7 @@ final class WriteProxy implements AutoCloseable {
     }
 
     private void forward(HttpExchange exchange) throws IOException {
-        boolean isFirstWrite = exchange.getRequestMethod().equals("PUT") && !written.getAndSet(true);
+        boolean isFirstWrite = exchange.getRequestMethod().equals("POST") && !written.getAndSet(true);
         if (isFirstWrite) {
             beforeWrite.run();
         }

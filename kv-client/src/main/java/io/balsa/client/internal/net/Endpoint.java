@@ -23,6 +23,7 @@ public record Endpoint(String url) {
     private static final int TLS_PORT = 443;
     private static final int PORT_MAX = 0xffff;
     private static final String NO_SCHEME = "it does not begin with http:// or https://";
+    private static final String NO_CREDENTIALS = "credentials in the URL are not supported";
     private static final String EXAMPLE = "; an endpoint looks like http://127.0.0.1:8081";
 
     /** Captures the scheme, the authority and the rest of a URL. */
@@ -35,6 +36,12 @@ public record Endpoint(String url) {
     /** Parses {@code http[s]://host[:port][/]}. Throws IllegalArgumentException with the reason for anything else. */
     public static Endpoint parse(String text) {
         String stripped = Objects.requireNonNull(text, "endpoint is null").strip();
+        int at = stripped.lastIndexOf('@');
+        if (at >= 0) {
+            // Checked first, because a password may contain any character, and the other messages quote the text.
+            throw new IllegalArgumentException(
+                    "endpoint '…" + OneLine.of(stripped.substring(at)) + "': " + NO_CREDENTIALS + EXAMPLE);
+        }
         try {
             return of(stripped, false);
         } catch (IllegalArgumentException malformed) {
@@ -69,7 +76,7 @@ public record Endpoint(String url) {
             throw new IllegalArgumentException("unexpected '" + url.group(3) + "' after the host and port");
         }
         if (url.group(2).indexOf('@') >= 0) {
-            throw new IllegalArgumentException("credentials in the URL are not supported");
+            throw new IllegalArgumentException(NO_CREDENTIALS);
         }
         Matcher authority = AUTHORITY.matcher(url.group(2));
         if (!authority.matches()) {

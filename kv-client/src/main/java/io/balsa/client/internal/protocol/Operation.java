@@ -76,6 +76,12 @@ public record Operation<T>(
                 verb, key, reads, acceptsNotFound, () -> request.get().with(more), batchEntry, decoder, more);
     }
 
+    /** Returns a copy whose requests have the {@link ProxySafeForm}. */
+    public Operation<T> proxySafe() {
+        return new Operation<>(
+                verb, key, reads, acceptsNotFound, () -> ProxySafeForm.of(request.get()), batchEntry, decoder, headers);
+    }
+
     /** Returns whether an error response is a valid result, namely a missing key for a read. */
     public boolean isValidResult(Problem problem) {
         return acceptsNotFound && problem.code().equals("key_not_found");

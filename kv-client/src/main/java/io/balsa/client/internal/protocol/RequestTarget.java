@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the percent-encoded path and query of a request. Not thread-safe.
  *
- * <p>Everything but RFC 3986's unreserved characters is encoded, so a key is always one path segment: {@code a/b} is
- * {@code a%2Fb}. Proxies and HTTP libraries remove the segments {@code .} and {@code ..} and collapse {@code //}, some
- * of them after decoding {@code %2F}. Keys that this would change are sent in the query instead.
+ * <p>Everything but RFC 3986's unreserved characters is encoded. In a path, proxies remove the segments {@code .} and
+ * {@code ..}, collapse {@code //}, and decode or reject {@code %2F}. Only plain keys are therefore sent in the path, and
+ * the others in the query. {@link ProxySafeForm} does the same for other names.
  */
 public final class RequestTarget {
     private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(5);
@@ -32,12 +32,9 @@ public final class RequestTarget {
 
     public static RequestTarget key(Key key) {
         byte[] bytes = key.bytes();
-        if (isChangedByNormalising(bytes)) {
-            return path("/v1/kv").with("key", bytes);
-        }
-        RequestTarget target = path("/v1/kv/");
-        target.encode(bytes);
-        return target;
+        return isPlain(bytes)
+                ? path("/v1/kv/" + new String(bytes, StandardCharsets.US_ASCII))
+                : path("/v1/kv").with("key", bytes);
     }
 
     public static RequestTarget lock(String name) {
@@ -119,21 +116,16 @@ public final class RequestTarget {
                 || b == '~';
     }
 
-    /** Returns whether the key has a path segment that is empty, {@code .} or {@code ..}. */
-    private static boolean isChangedByNormalising(byte[] key) {
-        int start = 0;
-        for (int i = 0; i <= key.length; i++) {
-            if (i == key.length || key[i] == '/') {
-                int length = i - start;
-                boolean dots =
-                        length <= 2 && (length < 1 || key[start] == '.') && (length < 2 || key[start + 1] == '.');
-                if (dots) {
-                    return true;
-                }
-                start = i + 1;
+    /** Returns whether the key needs no encoding, and is neither {@code .} nor {@code ..}. */
+    private static boolean isPlain(byte[] key) {
+        boolean isDotSegment = key.length <= 2;
+        for (byte b : key) {
+            if (!isUnreserved(b)) {
+                return false;
             }
+            isDotSegment &= b == '.';
         }
-        return false;
+        return !isDotSegment;
     }
 
     @Override

@@ -31,6 +31,9 @@ public final class Endpoints {
 
     private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long an endpoint counts as an older release. This is short, because its requests lack protection. */
+    private static final long OLDER_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final int configured;
     private final boolean learns;
     private final boolean followsReplacement;
@@ -40,6 +43,8 @@ public final class Endpoints {
     private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
     /** The time of the last failure of each endpoint that has not responded since. */
     private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
+
+    private final Map<Endpoint, Long> olderReleaseAtNanos = new ConcurrentHashMap<>();
 
     private volatile Consumer<Endpoint> verifier = endpoint -> {};
     private volatile Runnable otherClusterListener = () -> {};
@@ -161,7 +166,7 @@ public final class Endpoints {
             advertised = null;
             advertisedUrl = "";
         }
-        for (Map<Endpoint, Long> notes : List.of(respondedAtNanos, failedAtNanos, terms)) {
+        for (Map<Endpoint, Long> notes : List.of(respondedAtNanos, failedAtNanos, olderReleaseAtNanos, terms)) {
             notes.keySet().removeIf(endpoint -> !members.contains(endpoint) && !known.contains(endpoint));
         }
     }
@@ -219,6 +224,16 @@ public final class Endpoints {
         Long failedAt = failedAtNanos.get(endpoint);
         return known.contains(endpoint)
                 || (learns && (failedAt == null || nanoTime.getAsLong() - failedAt > AVOID_NANOS));
+    }
+
+    /** Records that a server at the endpoint has rejected the proxy-safe form of a request. */
+    public void markOlderRelease(Endpoint endpoint) {
+        olderReleaseAtNanos.put(endpoint, nanoTime.getAsLong());
+    }
+
+    public boolean isOlderRelease(Endpoint endpoint) {
+        Long markedAt = olderReleaseAtNanos.get(endpoint);
+        return markedAt != null && nanoTime.getAsLong() - markedAt < OLDER_RELEASE_NANOS;
     }
 
     public void recordTerm(Endpoint endpoint, long term) {

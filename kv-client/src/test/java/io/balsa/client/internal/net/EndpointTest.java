@@ -39,7 +39,7 @@ final class EndpointTest {
                 "http://a:0 | port 0",
                 "http://a:99999999999 | port 99999999999",
                 "http://a:81/v1/kv | '/v1/kv' after the host and port",
-                "http://me:secret@a:81 | credentials in the URL",
+                "…@a:81 | credentials in the URL",
                 "http://a b:81 | 'a b' is not a valid host name",
                 "http://[::1:81 | '[::1:81' is not host:port",
                 "http://[1::2::3]:81 | not a valid IPv6 address",

@@ -18,18 +18,18 @@ final class RequestTargetTest {
     @ParameterizedTest
     @CsvSource({
         "greeting, /v1/kv/greeting",
-        "a/b, /v1/kv/a%2Fb",
-        "50%, /v1/kv/50%25",
-        "a b, /v1/kv/a%20b",
-        "a+b, /v1/kv/a%2Bb",
-        "a?b#c&d=e, /v1/kv/a%3Fb%23c%26d%3De",
-        "grüße, /v1/kv/gr%C3%BC%C3%9Fe",
-        "😀, /v1/kv/%F0%9F%98%80",
+        "a/b, /v1/kv?key=a%2Fb",
+        "50%, /v1/kv?key=50%25",
+        "a b, /v1/kv?key=a%20b",
+        "a+b, /v1/kv?key=a%2Bb",
+        "a?b#c&d=e, /v1/kv?key=a%3Fb%23c%26d%3De",
+        "grüße, /v1/kv?key=gr%C3%BC%C3%9Fe",
+        "😀, /v1/kv?key=%F0%9F%98%80",
         "..., /v1/kv/...",
         ".hidden, /v1/kv/.hidden",
-        "%2F, /v1/kv/%252F",
+        "%2F, /v1/kv?key=%252F",
     })
-    void keyIsPercentEncodedAsASingleUrlPathSegment(String key, String target) {
+    void onlyPlainKeyIsSentInThePath(String key, String target) {
         assertThat(RequestTarget.key(Key.of(key))).hasToString(target);
     }
 
