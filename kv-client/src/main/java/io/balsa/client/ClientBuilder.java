@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HostResolver;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.NettyTransport;
 import io.balsa.client.internal.net.PlaintextPolicy;
@@ -54,6 +55,7 @@ public final class ClientBuilder {
     private final List<ClientObserver> observers = new ArrayList<>();
     private Duration watchIdleTimeout = Watches.IDLE_TIMEOUT;
     private @Nullable Scheduler callClock;
+    private HostResolver.Resolver resolver = InetAddress::getAllByName;
 
     ClientBuilder() {}
 
@@ -343,6 +345,12 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Replaces the JVM's resolver of host names, for tests. */
+    ClientBuilder resolver(HostResolver.Resolver names) {
+        resolver = names;
+        return this;
+    }
+
     /** Sets the idle timeout of watch connections, for tests. */
     ClientBuilder watchIdleTimeout(Duration silence) {
         watchIdleTimeout = silence;
@@ -371,7 +379,7 @@ public final class ClientBuilder {
                 tls(new PlaintextPolicy(parsed, credentials != TokenSource.NONE)),
                 connectTimeout,
                 connectionsPerEndpointMax,
-                InetAddress::getAllByName,
+                resolver,
                 observing);
         TimerThread timer = new TimerThread();
         Scheduler clock = callClock == null ? timer : callClock;

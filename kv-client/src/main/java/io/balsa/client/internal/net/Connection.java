@@ -90,6 +90,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         channel.finishAndReleaseAll();
     }
 
+    Channel channel() {
+        return channel;
+    }
+
     long idleSinceNanos() {
         return idleSinceNanos;
     }

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -66,6 +67,7 @@ final class ConnectionPool {
             loop.execute(() -> {
                 Connection carrier = exchange.carrier;
                 if (carrier != null) {
+                    unresponsive(carrier.channel());
                     carrier.close();
                 }
             });
@@ -132,7 +134,23 @@ final class ConnectionPool {
 
     private @Nullable Connection newestIdle() {
         closeIdleBefore(System.nanoTime() - IDLE_NANOS_MAX);
-        return idle.pollFirst();
+        Connection newest;
+        while ((newest = idle.pollFirst()) != null && isAvoided(newest.channel())) {
+            newest.close();
+        }
+        return newest;
+    }
+
+    private boolean isAvoided(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress server
+                && connector.addresses().isAvoided(server.getAddress());
+    }
+
+    /** Records that a request on the channel was abandoned without a response. */
+    void unresponsive(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress server) {
+            connector.addresses().unresponsive(server.getAddress());
+        }
     }
 
     /** An exchange for which a connection is being opened. */

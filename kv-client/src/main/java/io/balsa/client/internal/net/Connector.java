@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens TCP or TLS connections to one endpoint. It tries every address of the host name, and resolves the name again if
- * none accepts, because the server may have moved. Confined to the event loop.
+ * none responds, because the server may have moved. Confined to the event loop.
  */
 final class Connector {
     /** The requester of a connection. Its methods are called on the event loop. */
@@ -41,9 +41,6 @@ final class Connector {
         void notConnected(String why, @Nullable Throwable cause);
     }
 
-    /** How long a working address is reused without a new lookup, unless connecting to it fails. */
-    private static final long ADDRESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
     private final Endpoint endpoint;
     private final EventLoop loop;
     private final HostResolver names;
@@ -54,20 +51,21 @@ final class Connector {
     /** The endpoint's IP address, or null if it has a host name. */
     private final @Nullable InetAddress address;
 
-    private @Nullable InetAddress lastGoodAddress;
-    private long lastGoodAtNanos;
+    private final HostAddresses addresses;
 
     /** Creates a connector whose {@code connectTimeout} covers both the TCP connect and the TLS handshake. */
     Connector(
             Endpoint endpoint,
             EventLoop loop,
             HostResolver names,
+            HostAddresses addresses,
             Tls tls,
             Duration connectTimeout,
             ConnectionListener observers) {
         this.endpoint = endpoint;
         this.loop = loop;
         this.names = names;
+        this.addresses = addresses;
         this.tls = tls;
         this.observers = observers;
         this.connectMillisMax = (int) Math.min(Math.max(1, connectTimeout.toMillis()), Integer.MAX_VALUE);
@@ -77,6 +75,10 @@ final class Connector {
 
     Endpoint endpoint() {
         return endpoint;
+    }
+
+    HostAddresses addresses() {
+        return addresses;
     }
 
     long timeoutNanos() {
@@ -106,11 +108,11 @@ final class Connector {
     }
 
     private void search(Search search) {
-        InetAddress known = lastGoodAddress;
+        List<InetAddress> known = addresses.reusable();
         if (address != null) {
             search.tryOnly(address);
-        } else if (known != null && System.nanoTime() - lastGoodAtNanos < ADDRESS_NANOS_MAX) {
-            search.tryNext(List.of(known).iterator());
+        } else if (!known.isEmpty()) {
+            search.tryNext(known.iterator());
         } else {
             search.lookUp(false);
         }
@@ -140,14 +142,12 @@ final class Connector {
             hasBypassedCache = bypassCache;
             var unused = names.lookUp(endpoint.host(), bypassCache)
                     .whenCompleteAsync(
-                            (addresses, unknown) -> {
+                            (found, unknown) -> {
                                 if (unknown != null && failure == null) {
                                     failure = unknown;
                                 }
-                                tryNext(
-                                        addresses == null
-                                                ? List.<InetAddress>of().iterator()
-                                                : addresses.iterator());
+                                tryNext((found == null ? addresses.lastResolved() : addresses.resolved(found))
+                                        .iterator());
                             },
                             loop);
         }
@@ -155,7 +155,8 @@ final class Connector {
         void tryNext(Iterator<InetAddress> left) {
             while (left.hasNext() && !caller.isCancelled()) {
                 InetAddress next = left.next();
-                if (tried.add(next) && dial(next, left)) {
+                // A TLS handshake needs a response anyway, and the last address has no alternative.
+                if (tried.add(next) && (context == null && left.hasNext() ? probe(next, left) : dial(next, left))) {
                     return;
                 }
             }
@@ -163,6 +164,26 @@ final class Connector {
                 caller.notConnected(reason(failure), failure);
             } else {
                 lookUp(true);
+            }
+        }
+
+        /** Like {@link #dial}, but first checks that the server responds. */
+        private boolean probe(InetAddress next, Iterator<InetAddress> left) {
+            try {
+                AddressProbe.start(loop, new InetSocketAddress(next, endpoint.port()), hostHeader, connectMillisMax)
+                        .addListener(end -> {
+                            if (!end.isSuccess()) {
+                                failed(end.cause());
+                                addresses.unresponsive(next);
+                            }
+                            if (!end.isSuccess() || !dial(next, left)) {
+                                tryNext(left);
+                            }
+                        });
+                return true;
+            } catch (RuntimeException noSocket) {
+                failure = noSocket;
+                return false;
             }
         }
 
@@ -205,8 +226,7 @@ final class Connector {
 
         private void dialled(Future<?> dialled, Runnable connected, InetAddress to, Iterator<InetAddress> left) {
             if (dialled.isSuccess()) {
-                lastGoodAddress = to;
-                lastGoodAtNanos = System.nanoTime();
+                addresses.connected(to);
                 connected.run();
             } else {
                 failed(dialled.cause());

@@ -71,9 +71,15 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
             return;
         }
         String why = "no data received for " + timeout.toSeconds() + " s";
-        readTimer = loop.schedule(
-                () -> fail(new TransportException(why, true, null)), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        readTimer = loop.schedule(() -> timedOut(why), timeout.toNanos(), TimeUnit.NANOSECONDS);
         continueRead();
+    }
+
+    private void timedOut(String why) {
+        if (channel != null) {
+            connections.unresponsive(channel);
+        }
+        fail(new TransportException(why, true, null));
     }
 
     /** Completes the pending read with the buffered bytes, or requests more from the socket. */

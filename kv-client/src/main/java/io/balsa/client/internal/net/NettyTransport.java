@@ -25,6 +25,7 @@ public final class NettyTransport implements HttpTransport {
     private final HostResolver names;
     private final ConnectionListener observers;
     private final Set<NettyExchange> running = ConcurrentHashMap.newKeySet();
+    private final Map<Endpoint, HostAddresses> addresses = new ConcurrentHashMap<>();
     private final Lane main;
     private final Lane urgent;
     private volatile boolean closed;
@@ -108,7 +109,14 @@ public final class NettyTransport implements HttpTransport {
             return byEndpoint.computeIfAbsent(
                     endpoint,
                     e -> new ConnectionPool(
-                            new Connector(e, loop, names, tls, connectTimeout, observers),
+                            new Connector(
+                                    e,
+                                    loop,
+                                    names,
+                                    addresses.computeIfAbsent(e, first -> new HostAddresses()),
+                                    tls,
+                                    connectTimeout,
+                                    observers),
                             loop,
                             connectionsPerEndpointMax,
                             headers -> listener.responded(

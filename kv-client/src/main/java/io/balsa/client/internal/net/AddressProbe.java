@@ -1,0 +1,73 @@
+package io.balsa.client.internal.net;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that the server at an address responds. The kernel accepts connections even for a paused process, and a write
+ * that was sent there would have an unknown outcome. Confined to the event loop.
+ */
+final class AddressProbe extends ChannelInboundHandlerAdapter {
+    /** Needs no permission. Any response will do, including an error. */
+    private static final HttpTransport.Request REQUEST =
+            new HttpTransport.Request("GET", "/v1/limits", Map.of(), HttpTransport.Request.NO_BODY);
+
+    private final Promise<Boolean> responded;
+    private final String hostHeader;
+
+    private AddressProbe(Promise<Boolean> responded, String hostHeader) {
+        this.responded = responded;
+        this.hostHeader = hostHeader;
+    }
+
+    /** Sends a request on a new connection, and returns a future that succeeds if a response begins in time. */
+    static Future<?> start(EventLoop loop, InetSocketAddress server, String hostHeader, int millisMax) {
+        Promise<Boolean> responded = loop.newPromise();
+        NioSocketChannel channel = new NioSocketChannel();
+        channel.pipeline().addLast(Connection.codec(), new AddressProbe(responded, hostHeader));
+        var unused = loop.register(channel);
+        channel.connect(server).addListener(connected -> {
+            if (!connected.isSuccess()) {
+                responded.tryFailure(connected.cause());
+            }
+        });
+        Future<?> timeout = loop.schedule(
+                () -> responded.tryFailure(new ConnectTimeoutException()), millisMax, TimeUnit.MILLISECONDS);
+        return responded.addListener(ended -> {
+            timeout.cancel(false);
+            var unusedToo = channel.close();
+        });
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        var unused = context.writeAndFlush(
+                Connection.request(REQUEST, hostHeader, REQUEST.body().get()));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ReferenceCountUtil.release(message);
+        responded.trySuccess(true);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        responded.tryFailure(cause);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        responded.tryFailure(new IOException("the connection was closed"));
+    }
+}

@@ -1,0 +1,62 @@
+package io.balsa.client.internal.net;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers which of a host name's addresses to use. All connections to one endpoint share it. Thread-safe. */
+final class HostAddresses {
+    /** How long the address of the last connection is reused without a new lookup. */
+    private static final long REUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    private List<InetAddress> resolved = List.of();
+    /** The addresses to try last, in the order of their failures. */
+    private final List<InetAddress> avoided = new ArrayList<>();
+
+    private @Nullable InetAddress current;
+    private long connectedAtNanos;
+
+    /** Returns the addresses to try before a lookup. */
+    synchronized List<InetAddress> reusable() {
+        return current != null && System.nanoTime() - connectedAtNanos < REUSE_NANOS_MAX ? List.of(current) : List.of();
+    }
+
+    /** Records the result of a lookup, and returns the addresses in the order in which to try them. */
+    synchronized List<InetAddress> resolved(List<InetAddress> addresses) {
+        resolved = addresses;
+        avoided.retainAll(addresses);
+        return lastResolved();
+    }
+
+    synchronized List<InetAddress> lastResolved() {
+        return resolved.stream()
+                .sorted(Comparator.comparingInt(avoided::indexOf))
+                .toList();
+    }
+
+    synchronized void connected(InetAddress address) {
+        avoided.remove(address);
+        current = address;
+        connectedAtNanos = System.nanoTime();
+    }
+
+    /** Prefers the name's other addresses, if it has any, to one that has left a request without a response. */
+    synchronized void unresponsive(InetAddress address) {
+        if (resolved.size() > 1) {
+            avoid(address);
+        }
+    }
+
+    private void avoid(InetAddress address) {
+        avoided.remove(address);
+        avoided.add(address);
+        current = address.equals(current) ? null : current;
+    }
+
+    synchronized boolean isAvoided(InetAddress address) {
+        return avoided.contains(address);
+    }
+}
