@@ -74,7 +74,7 @@ final class AccessTest {
         assertThat(access.roles()).containsExactly(role);
         answer("{\"deleted\":0}");
         assertThat(access.deleteRole("a@b")).isFalse();
-        assertThat(asked()).isEqualTo("DELETE /v1/roles/a%40b");
+        assertThat(asked()).isEqualTo("DELETE /v1/roles?name=a%40b");
     }
 
     @Test
