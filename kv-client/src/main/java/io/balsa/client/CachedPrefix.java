@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class CachedPrefix implements AutoCloseable {
     private final List<CacheSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final Function<WatchListener, RetryingListener> withRetries;
     private final Executor listenerThreads;
+    private final LongSupplier nanoTime;
     private final Watch watch;
     private volatile String lastError = "";
 
@@ -68,12 +70,13 @@ public final class CachedPrefix implements AutoCloseable {
         withRetries = listener -> new RetryingListener(Watched.prefix(""), listener, () -> false);
         listenerThreads =
                 task -> new DaemonThreads("balsa-client-watch").newThread(task).start();
+        nanoTime = SuspendAwareClock.SYSTEM::nanos;
         watch = this::ended;
         for (KeyValue item : items) {
             entries.put(item.key(), item);
             revision = Math.max(revision, item.modRevision());
         }
-        currentAtNanos = SuspendAwareClock.SYSTEM.nanos();
+        currentAtNanos = nanoTime.getAsLong();
         ready.complete(this);
     }
 
@@ -90,6 +93,7 @@ public final class CachedPrefix implements AutoCloseable {
     private CachedPrefix(Watches watches, Watched prefix, View view) {
         withRetries = listener -> new RetryingListener(prefix, listener, watches::isClosing);
         listenerThreads = watches::run;
+        nanoTime = watches.timer::nanoTimeWithSuspends;
         watch = watches.open(prefix.initial(), new Updater(view), this::ended);
     }
 
@@ -286,7 +290,7 @@ public final class CachedPrefix implements AutoCloseable {
 
     private void advanceTo(long last) {
         revision = last;
-        currentAtNanos = SuspendAwareClock.SYSTEM.nanos();
+        currentAtNanos = nanoTime.getAsLong();
         revisionAdvanced.signalAll();
     }
 
@@ -371,7 +375,7 @@ public final class CachedPrefix implements AutoCloseable {
     public Duration staleFor() {
         lock.readLock().lock();
         try {
-            return Duration.ofNanos(SuspendAwareClock.SYSTEM.nanos() - currentAtNanos);
+            return Duration.ofNanos(nanoTime.getAsLong() - currentAtNanos);
         } finally {
             lock.readLock().unlock();
         }

@@ -21,7 +21,6 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
-import io.balsa.client.internal.support.SuspendAwareClock;
 import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,7 +54,7 @@ final class Calls implements AutoCloseable {
     private final RenewalSenders renewals;
     private final CallOptions defaults;
     private final TimerThread timer;
-    /** Times deadlines, retries, batches and failover. It is {@link #timer}, except in tests. */
+    /** Times calls, leases and watches. It is {@link #timer}, except in tests. */
     private final Scheduler clock;
 
     private final Observers observers;
@@ -146,7 +145,7 @@ final class Calls implements AutoCloseable {
                 ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
-        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, timer);
+        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, clock);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
             if (isSlow) {
@@ -158,10 +157,10 @@ final class Calls implements AutoCloseable {
         this.leaderSearch = new LeaderSearch(endpoints, transport, clock);
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
-        this.supervisor = new Supervisor(SuspendAwareClock.SYSTEM, threads);
-        this.watches = new Watches(endpoints, transport, credentials, timer, threads, supervisor, watchIdleTimeout);
-        this.leases = new Leases(this, timer, threads, observers, supervisor);
-        endpoints.onOtherCluster(new ClusterSurvey(endpoints, rawTransport, timer, this::clusterReplaced)::startIfDue);
+        this.supervisor = new Supervisor(clock, threads);
+        this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor, watchIdleTimeout);
+        this.leases = new Leases(this, clock, threads, observers, supervisor);
+        endpoints.onOtherCluster(new ClusterSurvey(endpoints, rawTransport, clock, this::clusterReplaced)::startIfDue);
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {
             @Override
@@ -214,7 +213,8 @@ final class Calls implements AutoCloseable {
                 (endpoint, operation, cluster) -> new LongPoll(
                         () -> transport.stream(
                                 endpoint, operation.request().get().expecting(cluster)),
-                        call.options().deadline()));
+                        call.options().deadline(),
+                        clock));
     }
 
     private <T> CompletableFuture<T> startInternal(Call<T> call, Sender own) {
@@ -225,7 +225,7 @@ final class Calls implements AutoCloseable {
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
     long download(Call<?> call, OutputStream out) throws IOException, InterruptedException {
         checkMayBlock(call.operation().name());
-        return new Download(call.operation(), endpoints, transport, credentials, leases.lifecycle())
+        return new Download(call.operation(), endpoints, transport, credentials, leases.lifecycle(), clock)
                 .to(out, call.options().deadline());
     }
 

@@ -339,7 +339,7 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Sets the clock of deadlines, retries, batches and failover, for tests. Leases and watches use real time. */
+    /** Sets the clock of calls, leases and watches, for tests. Connecting and closing use real time. */
     ClientBuilder callClock(Scheduler clock) {
         callClock = clock;
         return this;

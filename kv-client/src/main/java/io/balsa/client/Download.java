@@ -11,6 +11,7 @@ import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Scheduler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,6 +38,7 @@ final class Download {
     private final HttpTransport transport;
     private final TokenSource credentials;
     private final Lifecycle lifecycle;
+    private final Scheduler clock;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> tried = new HashSet<>();
     private final Set<Endpoint> tlsFailed = new HashSet<>();
@@ -48,7 +50,9 @@ final class Download {
             Endpoints endpoints,
             HttpTransport transport,
             TokenSource credentials,
-            Lifecycle lifecycle) {
+            Lifecycle lifecycle,
+            Scheduler clock) {
+        this.clock = clock;
         this.operation = operation;
         this.endpoints = endpoints;
         this.transport = transport;
@@ -113,7 +117,7 @@ final class Download {
     }
 
     private HttpTransport.Part read(HttpTransport.Stream stream) throws ExecutionException, InterruptedException {
-        CompletableFuture<HttpTransport.Part> part = stream.read(READ_TIMEOUT);
+        CompletableFuture<HttpTransport.Part> part = stream.read(READ_TIMEOUT, clock);
         lifecycle.track(part, () -> part.completeExceptionally(Lifecycle.closed(operation.name())));
         return FutureWaits.get(part);
     }

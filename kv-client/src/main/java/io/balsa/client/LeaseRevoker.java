@@ -30,7 +30,8 @@ final class LeaseRevoker {
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
      */
     void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock) {
-        CompletableFuture<?> first = send(lease, grantor, new TimeLimit(ttl), RecipeFailures.backoff());
+        CompletableFuture<?> first =
+                send(lease, grantor, new TimeLimit(ttl, timer::nanoTime), RecipeFailures.backoff());
         if (lock != null) {
             CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
             var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));

@@ -6,6 +6,7 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -200,6 +201,10 @@ final class Leases implements AutoCloseable {
 
     void ended(RenewingLease lease) {
         renewing.remove(lease);
+    }
+
+    TimeLimit limit(Duration wait) {
+        return new TimeLimit(wait, timer::nanoTime);
     }
 
     Runnable schedule(Duration time, Runnable task) {

@@ -66,7 +66,7 @@ final class LockAcquisition {
     LockAcquisition(DistributedLock lock, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
         this.lock = lock;
         this.leases = leases;
-        this.limit = new TimeLimit(wait);
+        this.limit = leases.limit(wait);
         this.kind = kind;
         this.progress = progress;
         this.options = leases.newIdempotentOptions();

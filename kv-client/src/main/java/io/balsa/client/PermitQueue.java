@@ -23,7 +23,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
         waiter.wakeOn(queued);
         waiter.await(queued::isDone, waiter.limit().left());
         long head = -1;
-        TimeLimit stalled = new TimeLimit(calls.options().deadline());
+        TimeLimit stalled = calls.leases().limit(calls.options().deadline());
         while (!queued.isDone()) {
             checkAvailable.run();
             if (waiter.await(queued::isDone, POLL)) {
@@ -32,7 +32,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
             long current = head(waiter).map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
-                stalled = new TimeLimit(calls.options().deadline());
+                stalled = calls.leases().limit(calls.options().deadline());
             } else if (stalled.isExpired()) {
                 throw new NotAppliedException(
                         "lock_held",

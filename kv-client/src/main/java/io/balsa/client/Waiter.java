@@ -37,7 +37,7 @@ final class Waiter implements AutoCloseable {
         this.calls = calls;
         this.lifecycle = calls.leases().lifecycle();
         this.name = name;
-        this.limit = new TimeLimit(wait);
+        this.limit = calls.leases().limit(wait);
         calls.checkMayBlock(name);
         lifecycle.check(name);
         lifecycle.track(done, wakeUps::release);
@@ -123,7 +123,7 @@ final class Waiter implements AutoCloseable {
 
     /** Returns whether the condition became true in time. */
     boolean await(BooleanSupplier condition, Duration timeMax) {
-        TimeLimit step = new TimeLimit(timeMax);
+        TimeLimit step = calls.leases().limit(timeMax);
         while (true) {
             wakeUps.drainPermits();
             lifecycle.check(name);
@@ -133,12 +133,15 @@ final class Waiter implements AutoCloseable {
             if (step.isExpired()) {
                 return false;
             }
+            Duration pause = TimeLimit.min(step.left(), RECHECK);
+            // The client's clock ends the pause. The timeout covers a timer that an internal error has dropped.
+            Runnable disarm = calls.leases().schedule(pause, wakeUps::release);
             try {
-                var unused =
-                        wakeUps.tryAcquire(TimeLimit.min(step.left(), RECHECK).toNanos(), TimeUnit.NANOSECONDS);
+                var unused = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
+            disarm.run();
         }
     }
 

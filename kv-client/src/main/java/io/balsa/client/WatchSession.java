@@ -82,7 +82,7 @@ final class WatchSession implements Watch {
 
     private Backoff backoff = new Backoff(PAUSE_NANOS_MAX);
     private String lastFailure = "";
-    private long nextMoveNanos = System.nanoTime();
+    private long nextMoveNanos;
     /** Whether any server has sent an event in the current round of connection attempts. */
     private boolean hasReceivedEventThisRound;
     /** Whether the listener has been notified of the current outage. */
@@ -93,6 +93,9 @@ final class WatchSession implements Watch {
     // State of the current connection.
     private @Nullable Endpoint currentEndpoint;
     private long connectedAtNanos;
+    /** In real time, as the token's source measures it. */
+    private long tokenReadAtNanos;
+
     private boolean hasReceivedEvent;
     private LineSplitter lines = new LineSplitter();
     private final ByteArrayOutputStream errorBody = new ByteArrayOutputStream();
@@ -107,6 +110,7 @@ final class WatchSession implements Watch {
         this.listener = new RetryingListener(what, listener, watches::isClosing);
         this.cursor = new WatchCursor(what, this.listener);
         this.watches = watches;
+        this.nextMoveNanos = watches.timer.nanoTime();
         this.ended = ended;
         this.started = started;
         this.steps = new StepChain(watches.supervisor, this::recover);
@@ -171,7 +175,8 @@ final class WatchSession implements Watch {
         }
         tried.add(chosen);
         currentEndpoint = chosen;
-        connectedAtNanos = System.nanoTime();
+        connectedAtNanos = watches.timer.nanoTime();
+        tokenReadAtNanos = System.nanoTime();
         hasReceivedEvent = false;
         lines = new LineSplitter();
         errorBody.reset();
@@ -192,7 +197,7 @@ final class WatchSession implements Watch {
         Duration timeout = hasReceivedEvent || watches.idleTimeout.compareTo(FIRST_EVENT_TIMEOUT) < 0
                 ? watches.idleTimeout
                 : FIRST_EVENT_TIMEOUT;
-        CompletableFuture<HttpTransport.Part> read = from.read(timeout);
+        CompletableFuture<HttpTransport.Part> read = from.read(timeout, watches.timer);
         var unused = read.whenCompleteAsync(
                 steps.after(read, timeout, (part, failure) -> onRead(from, part, failure)), watches.threads);
     }
@@ -259,9 +264,9 @@ final class WatchSession implements Watch {
         hasTriedNewToken = false;
         if (event.isServerSlow()
                 && currentEndpoint != null
-                && System.nanoTime() - nextMoveNanos >= 0
+                && watches.timer.nanoTime() - nextMoveNanos >= 0
                 && watches.endpoints.avoid(currentEndpoint)) {
-            nextMoveNanos = System.nanoTime() + MOVE_NANOS_MIN;
+            nextMoveNanos = watches.timer.nanoTime() + MOVE_NANOS_MIN;
             throw new IOException("the server is slow");
         }
     }
@@ -302,7 +307,7 @@ final class WatchSession implements Watch {
         boolean mayBeOld = why instanceof UnauthenticatedException && !hasTriedNewToken;
         hasTriedNewToken = true;
         CompletableFuture<Boolean> hasNewToken =
-                mayBeOld ? watches.credentials.isNewerThan(connectedAtNanos) : CompletableFuture.completedFuture(false);
+                mayBeOld ? watches.credentials.isNewerThan(tokenReadAtNanos) : CompletableFuture.completedFuture(false);
         var unused = hasNewToken.whenCompleteAsync(
                 steps.after(hasNewToken, watches.idleTimeout, (again, failure) -> {
                     if (failure != null || again) {
@@ -320,7 +325,7 @@ final class WatchSession implements Watch {
     /** Reconnects to another server after a connection has ended. */
     private void reconnect(String why) {
         lastFailure = currentEndpoint + ": " + why;
-        if (hasReceivedEvent && System.nanoTime() - connectedAtNanos > STABLE_CONNECTION_NANOS) {
+        if (hasReceivedEvent && watches.timer.nanoTime() - connectedAtNanos > STABLE_CONNECTION_NANOS) {
             tried.clear();
             if (currentEndpoint != null) {
                 tried.add(currentEndpoint);

@@ -33,7 +33,8 @@ final class Watches implements AutoCloseable {
 
     final Supervisor supervisor;
 
-    private final Scheduler timer;
+    final Scheduler timer;
+
     private final Set<WatchSession> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closing;
     private volatile boolean closed;

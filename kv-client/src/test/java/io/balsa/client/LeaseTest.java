@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +29,10 @@ final class LeaseTest {
     private static final Response GRANTED = Response.json(201, "{\"lease\":1233,\"ttlMillis\":3000}");
     private static final Response ENDED = Response.json(200, "{\"deleted\":2,\"revision\":60}");
     private static final Response NOT_FOUND = Response.problem(404, "lease_not_found", "not_applied", false);
+
+    private final ManualClock clock = new ManualClock();
+    /** The number of requests to which a server deliberately does not respond. */
+    private final AtomicInteger withheld = new AtomicInteger();
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -45,7 +50,7 @@ final class LeaseTest {
         assertThat(lease.id()).isEqualTo(1233);
         assertThat(lease.isAlive()).isTrue();
         assertThat(lease.remaining()).isBetween(Duration.ofMillis(1), Duration.ofSeconds(2));
-        Await.until(() -> renewals(server) >= 2);
+        runUntil(() -> renewals(server) >= 2);
         assertThat(lease.isAlive()).isTrue();
         lease.close();
         lease.close();
@@ -53,9 +58,7 @@ final class LeaseTest {
         assertThat(lease.remaining()).isZero();
         Await.until(() -> ends(server) == 1);
         long renewals = renewals(server);
-        Await.gracePeriod();
-        Await.gracePeriod();
-        Await.gracePeriod();
+        runFor(Duration.ofMillis(1_200));
         assertThat(renewals(server)).isEqualTo(renewals);
         assertThat(ends(server)).isEqualTo(1);
         assertThat(lease.lost()).isNotDone();
@@ -84,7 +87,7 @@ final class LeaseTest {
             return next < failures.size() ? failures.get(next) : good(request);
         });
         Lease lease = client(server).lease(TTL);
-        Await.until(() -> renewals(server) >= failures.size() + 3);
+        runUntil(() -> renewals(server) >= failures.size() + 3);
         assertThat(lease.isAlive()).isTrue();
         assertThat(lease.lost()).isNotDone();
     }
@@ -103,16 +106,16 @@ final class LeaseTest {
                 return Response.problem(429, "busy", "not_applied", true);
             }
             try {
+                withheld.incrementAndGet();
                 retried.await();
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }
             return good(request);
         });
-        assertThat(client(server)
-                        .keepAlive(1233, CallOption.deadline(Duration.ofSeconds(4)))
-                        .id())
-                .isEqualTo(1233);
+        CompletableFuture<Lease> kept = client(server).keepAliveAsync(1233, CallOption.deadline(Duration.ofSeconds(4)));
+        runUntil(() -> count.get() > 1);
+        assertThat(kept.join().id()).isEqualTo(1233);
         assertThat(count).hasValueGreaterThan(1);
     }
 
@@ -121,13 +124,11 @@ final class LeaseTest {
         FakeServer first = server(LeaseTest::good);
         Lease lease = client(first).lease(TTL);
         first.close();
-        Await.gracePeriod();
-        Await.gracePeriod();
-        Await.gracePeriod();
+        runFor(Duration.ofMillis(1_200));
         FakeServer second =
                 new FakeServer(LeaseTest::good, new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()));
         opened.add(second);
-        Await.until(() -> renewals(second) >= 2);
+        runUntil(() -> renewals(second) >= 2);
         assertThat(lease.isAlive()).isTrue();
     }
 
@@ -138,17 +139,16 @@ final class LeaseTest {
                 : good(request));
         BalsaClient client = client(server);
         Lease lease = client.lease(TTL);
-        long begin = System.nanoTime();
+        runUntil(() -> !lease.isAlive());
         String why = lease.lost().get(30, TimeUnit.SECONDS);
-        assertThat(System.nanoTime() - begin).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(1_000));
+        assertThat(clock.nanoTime()).isEqualTo(TimeUnit.SECONDS.toNanos(2));
         assertThat(why)
                 .startsWith("the lease was not renewed within 2000 ms; last error: keepAlive 1233: ")
                 .contains("503 no_leader");
         assertThat(lease.isAlive()).isFalse();
         server.script(LeaseTest::good);
         long renewals = renewals(server);
-        Await.gracePeriod();
-        Await.gracePeriod();
+        runFor(Duration.ofMillis(1_200));
         assertThat(lease.isAlive()).isFalse();
         assertThat(renewals(server)).isEqualTo(renewals);
 
@@ -174,14 +174,18 @@ final class LeaseTest {
         CountDownLatch mayAnswer = new CountDownLatch(1);
         FakeServer server = server(request -> {
             if (request.target().contains("keepalive")) {
+                withheld.incrementAndGet();
                 mayAnswer.await();
             }
             return good(request);
         });
         Lease lease = client(server).lease(Duration.ofSeconds(3));
-        Await.until(() -> !lease.isAlive());
+        runUntil(() -> renewals(server) == 1);
+        clock.advance(Duration.ofSeconds(2));
+        assertThat(lease.isAlive()).isFalse();
         mayAnswer.countDown();
-        Await.gracePeriod();
+        withheld.set(0);
+        runFor(TTL);
         assertThat(lease.isAlive()).isFalse();
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).startsWith("the lease was not renewed within 2000 ms");
     }
@@ -190,10 +194,11 @@ final class LeaseTest {
     void leaseIsLostImmediatelyOnLeaseNotFound() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive") ? NOT_FOUND : good(request));
         Lease lease = client(server).lease(TTL);
+        runUntil(() -> renewals(server) == 1);
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).contains("404 lease_not_found");
         assertThat(renewals(server)).isEqualTo(1);
         lease.close();
-        Await.gracePeriod();
+        runFor(TTL);
         assertThat(ends(server)).isZero();
     }
 
@@ -222,17 +227,17 @@ final class LeaseTest {
         CountDownLatch mayAnswer = new CountDownLatch(1);
         FakeServer server = server(request -> {
             if (request.target().startsWith("/v1/kv")) {
+                withheld.incrementAndGet();
                 mayAnswer.await();
             }
             return good(request);
         });
-        BalsaClient client =
-                BalsaClient.builder().endpoints(server.url()).inFlightMax(1).build();
+        BalsaClient client = clock.client(server.url()).inFlightMax(1).build();
         opened.add(0, client);
         Lease lease = client.lease(TTL);
         CompletableFuture<PutResult> slow = client.putAsync("k", "v");
         assertThatThrownBy(client.putAsync("k", "v")::join).hasMessageContaining("inFlightMax");
-        Await.until(() -> renewals(server) >= 2);
+        runUntil(() -> renewals(server) >= 2);
         assertThat(slow).isNotDone();
         assertThat(lease.isAlive()).isTrue();
         mayAnswer.countDown();
@@ -248,8 +253,7 @@ final class LeaseTest {
             }
             return good(request);
         });
-        BalsaClient client = BalsaClient.builder()
-                .endpoints(server.url())
+        BalsaClient client = clock.client(server.url())
                 .batching(false)
                 .deadline(Duration.ofMinutes(1))
                 .build();
@@ -266,7 +270,7 @@ final class LeaseTest {
         attached.countDown();
         blocked.await();
         long before = renewals(server);
-        Await.until(() -> renewals(server) >= before + 4);
+        runUntil(() -> renewals(server) >= before + 4);
         assertThat(lease.isAlive()).isTrue();
         lease.close();
         Await.until(() -> ends(server) == 1);
@@ -279,15 +283,17 @@ final class LeaseTest {
         CountDownLatch testIsOver = new CountDownLatch(1);
         FakeServer first = server(LeaseTest::good);
         FakeServer second = server(request -> Response.redirect(first.url() + request.target()));
-        BalsaClient client = BalsaClient.connect(first.url(), second.url());
+        BalsaClient client = clock.client(first.url(), second.url()).build();
         opened.add(0, client);
         Lease lease = client.lease(TTL);
         first.script(request -> {
+            withheld.incrementAndGet();
             testIsOver.await();
             return good(request);
         });
         second.script(LeaseTest::good);
-        Await.until(() -> renewals(second) >= 4);
+        runUntil(() -> renewals(second) >= 1);
+        Await.until(() -> lease.remaining().toNanos() + clock.nanoTime() > TimeUnit.SECONDS.toNanos(2));
         assertThat(lease.isAlive()).isTrue();
         testIsOver.countDown();
     }
@@ -343,7 +349,7 @@ final class LeaseTest {
         BalsaClient client = client(server);
         assertThat(client.leaseInfo(1233)).isEqualTo(new LeaseInfo(1233, TTL, Duration.ofMillis(2_500), 2));
         Lease kept = client.keepAlive(1233);
-        Await.until(() -> renewals(server) >= 2);
+        runUntil(() -> renewals(server) >= 2);
         assertThat(kept.isAlive()).isTrue();
         assertThat(client.endLease(1233)).isEqualTo(2);
         server.script(request -> NOT_FOUND);
@@ -370,6 +376,23 @@ final class LeaseTest {
         assertThatThrownBy(() -> client.counter("n").add(1, CallOption.ttl(TTL)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("client.create");
+    }
+
+    /** Advances the clock in small steps, each time after the client has received its responses. */
+    private void runUntil(BooleanSupplier condition) {
+        BalsaClient client = (BalsaClient) opened.get(0);
+        Await.until(() -> {
+            boolean isMet = condition.getAsBoolean();
+            if (!isMet && ClientInternals.requestsInFlight(client) <= withheld.get()) {
+                clock.advance(Duration.ofMillis(25));
+            }
+            return isMet;
+        });
+    }
+
+    private void runFor(Duration time) {
+        long end = clock.nanoTime() + time.toNanos();
+        runUntil(() -> clock.nanoTime() >= end);
     }
 
     private static Response good(Request request) {
@@ -409,7 +432,7 @@ final class LeaseTest {
     }
 
     private BalsaClient client(FakeServer server) {
-        BalsaClient client = BalsaClient.connect(server.url());
+        BalsaClient client = clock.client(server.url()).build();
         opened.add(0, client);
         return client;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A clock for {@link ClientBuilder#callClock} that only the test advances. Tasks run on the advancing thread. Blocking
  * calls also time out in real time, so tests of deadlines use the asynchronous methods. Thread-safe.
  */
-final class ManualClock implements Scheduler {
+public final class ManualClock implements Scheduler {
     /** The longest delay between two attempts of a call. */
     static final Duration BACKOFF_MAX = Duration.ofMillis(500);
 
@@ -24,7 +24,7 @@ final class ManualClock implements Scheduler {
     private long sequence;
 
     /** Returns a builder for a client that uses this clock. */
-    ClientBuilder client(String... urls) {
+    public ClientBuilder client(String... urls) {
         return BalsaClient.builder()
                 .endpoints(urls)
                 .connectTimeout(Duration.ofSeconds(30))
@@ -48,7 +48,7 @@ final class ManualClock implements Scheduler {
     }
 
     /** Moves the clock in one step, and then runs the tasks that are due. */
-    void advance(Duration time) {
+    public void advance(Duration time) {
         synchronized (this) {
             nowNanos += time.toNanos();
         }

@@ -23,13 +23,14 @@ final class SuspendTest {
     private final FakeServer server =
             new FakeServer(request -> Response.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
     private final BalsaClient client = BalsaClient.connect(server.url());
-    private final TimerThread timer = new TimerThread();
+    private final TimerThread timer;
     private final Supervisor supervisor;
     private final Lease lease;
 
     SuspendTest() throws Exception {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
-        supervisor = new Supervisor(clock, client.calls.watches().threads);
+        timer = new TimerThread(clock);
+        supervisor = new Supervisor(timer, client.calls.watches().threads);
         Leases leases = new Leases(client.calls, timer, Runnable::run, Observers.NONE, supervisor);
         lease = leases.startRenewing(
                 new LeaseCalls.Granted(7, Duration.ofHours(1)),

@@ -1,5 +1,6 @@
 package io.balsa.client.internal.net;
 
+import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +41,11 @@ public interface HttpTransport extends AutoCloseable {
     /** Returns whether {@code thread} delivers responses, so that waiting for one on it would deadlock. */
     default boolean isIoThread(Thread thread) {
         return false;
+    }
+
+    /** Returns the number of exchanges that have started and not ended. */
+    default int inFlight() {
+        return 0;
     }
 
     /** Fails every exchange with {@link TransportException}, and releases connections and threads. */
@@ -145,7 +151,7 @@ public interface HttpTransport extends AutoCloseable {
          *
          * @param timeout the time without data after which the read fails
          */
-        CompletableFuture<Part> read(Duration timeout);
+        CompletableFuture<Part> read(Duration timeout, Scheduler clock);
 
         /** Closes the connection and fails a pending read. */
         void close();

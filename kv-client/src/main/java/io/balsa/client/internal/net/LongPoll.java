@@ -1,5 +1,6 @@
 package io.balsa.client.internal.net;
 
+import io.balsa.client.internal.support.Scheduler;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class LongPoll implements HttpTransport.Exchange {
     private final Supplier<HttpTransport.Stream> streamOpener;
     private final Duration timeout;
+    private final Scheduler clock;
     private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
@@ -18,7 +20,8 @@ public final class LongPoll implements HttpTransport.Exchange {
     private boolean isAborted;
 
     /** Creates a request that has not started, with {@code timeout} as its read timeout. */
-    public LongPoll(Supplier<HttpTransport.Stream> streamOpener, Duration timeout) {
+    public LongPoll(Supplier<HttpTransport.Stream> streamOpener, Duration timeout, Scheduler clock) {
+        this.clock = clock;
         this.streamOpener = streamOpener;
         this.timeout = timeout;
     }
@@ -37,7 +40,7 @@ public final class LongPoll implements HttpTransport.Exchange {
     }
 
     private void read(HttpTransport.Stream from) {
-        var unused = from.read(timeout).whenComplete((part, failure) -> {
+        var unused = from.read(timeout, clock).whenComplete((part, failure) -> {
             try {
                 received(from, part, failure);
             } catch (RuntimeException | Error internal) {

@@ -61,20 +61,20 @@ final class NettyExchange implements HttpTransport.Exchange {
     }
 
     void complete(HttpTransport.Reply response) {
-        transport.unregister(this);
         reply.complete(response);
+        transport.unregister(this);
     }
 
     void fail(String why, @Nullable Throwable cause) {
-        transport.unregister(this);
         if (!reply.isDone()) {
             reply.completeExceptionally(new TransportException(why, maybeSent(), cause));
         }
+        transport.unregister(this);
     }
 
     void fail(TransportException failure) {
-        transport.unregister(this);
         reply.completeExceptionally(failure);
+        transport.unregister(this);
     }
 
     /** Returns whether the exchange has completed, failed or been aborted. */

@@ -1,5 +1,6 @@
 package io.balsa.client.internal.net;
 
+import io.balsa.client.internal.support.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -11,13 +12,11 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
 
     private @Nullable Channel channel;
     private @Nullable CompletableFuture<HttpTransport.Part> pendingRead;
-    private @Nullable ScheduledFuture<?> readTimer;
+    private Runnable cancelTimeout = () -> {};
     private @Nullable HttpResponse head;
     /** The bytes that have been received but not yet returned by a read. */
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -54,32 +53,34 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     }
 
     @Override
-    public CompletableFuture<HttpTransport.Part> read(Duration timeout) {
+    public CompletableFuture<HttpTransport.Part> read(Duration timeout, Scheduler clock) {
         CompletableFuture<HttpTransport.Part> next = new CompletableFuture<>();
         try {
-            loop.execute(() -> startRead(next, timeout));
+            loop.execute(() -> startRead(next, timeout, clock));
         } catch (RejectedExecutionException closed) {
             next.completeExceptionally(new TransportException("closed", true, closed));
         }
         return next;
     }
 
-    private void startRead(CompletableFuture<HttpTransport.Part> next, Duration timeout) {
+    private void startRead(CompletableFuture<HttpTransport.Part> next, Duration timeout, Scheduler clock) {
         pendingRead = next;
         if (failure != null) {
             fail(failure);
             return;
         }
-        String why = "no data received for " + timeout.toSeconds() + " s";
-        readTimer = loop.schedule(() -> timedOut(why), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        cancelTimeout = clock.arm(timeout, () -> onLoop(() -> timedOut(next, timeout)));
         continueRead();
     }
 
-    private void timedOut(String why) {
+    private void timedOut(CompletableFuture<?> read, Duration timeout) {
+        if (read.isDone()) {
+            return;
+        }
         if (channel != null) {
             connections.unresponsive(channel);
         }
-        fail(new TransportException(why, true, null));
+        fail(new TransportException("no data received for " + timeout.toSeconds() + " s", true, null));
     }
 
     /** Completes the pending read with the buffered bytes, or requests more from the socket. */
@@ -102,10 +103,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
 
     private void clearPendingRead() {
         pendingRead = null;
-        if (readTimer != null) {
-            readTimer.cancel(false);
-            readTimer = null;
-        }
+        cancelTimeout.run();
     }
 
     @Override
@@ -199,8 +197,12 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
 
     @Override
     public void close() {
+        onLoop(() -> fail(new TransportException("closed", true, null)));
+    }
+
+    private void onLoop(Runnable task) {
         try {
-            loop.execute(() -> fail(new TransportException("closed", true, null)));
+            loop.execute(task);
         } catch (RejectedExecutionException ended) {
             // The event loop has shut down and closed all connections.
         }

@@ -135,6 +135,11 @@ public final class NettyTransport implements HttpTransport {
     }
 
     @Override
+    public int inFlight() {
+        return running.size();
+    }
+
+    @Override
     public void close() {
         closed = true;
         running.forEach(NettyExchange::abort);

@@ -40,6 +40,11 @@ public final class TokenTransport implements HttpTransport {
     }
 
     @Override
+    public int inFlight() {
+        return delegate.inFlight();
+    }
+
+    @Override
     public void close() {
         delegate.close();
     }

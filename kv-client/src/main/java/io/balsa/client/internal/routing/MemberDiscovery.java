@@ -43,8 +43,8 @@ public final class MemberDiscovery {
     private final Scheduler timer;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
-    private volatile long notBeforeNanos = System.nanoTime();
-    private volatile long queriedAtNanos = System.nanoTime();
+    private volatile long notBeforeNanos;
+    private volatile long queriedAtNanos;
     private volatile long dueNanos;
     private volatile boolean started;
 
@@ -53,19 +53,21 @@ public final class MemberDiscovery {
         this.authenticated = authenticated;
         this.anonymous = anonymous;
         this.timer = timer;
+        this.notBeforeNanos = timer.nanoTime();
+        this.queriedAtNanos = notBeforeNanos;
     }
 
     /** Enables the periodic refresh if discovery is on. Further calls have no effect. */
     public void start() {
         if (!started && endpoints.learns()) {
-            dueNanos = System.nanoTime() + FIRST_DELAY.toNanos();
+            dueNanos = timer.nanoTime() + FIRST_DELAY.toNanos();
             started = true;
         }
     }
 
     /** Schedules a refresh if one is due, without blocking. Must be called periodically. */
     public void refreshIfDue() {
-        long now = System.nanoTime();
+        long now = timer.nanoTime();
         if (started && now - dueNanos >= 0) {
             dueNanos = now + INTERVAL.toNanos();
             if (now - queriedAtNanos > STALLED_NANOS) {
@@ -84,12 +86,12 @@ public final class MemberDiscovery {
 
     private boolean isDue(Endpoint member) {
         Probe last = probes.get(member);
-        return last == null || System.nanoTime() - last.atNanos() > last.pauseNanos();
+        return last == null || timer.nanoTime() - last.atNanos() > last.pauseNanos();
     }
 
     private void refresh() {
-        if (System.nanoTime() - notBeforeNanos >= 0 && refreshing.compareAndSet(false, true)) {
-            notBeforeNanos = System.nanoTime() + PAUSE_NANOS_MIN;
+        if (timer.nanoTime() - notBeforeNanos >= 0 && refreshing.compareAndSet(false, true)) {
+            notBeforeNanos = timer.nanoTime() + PAUSE_NANOS_MIN;
             queryNext(new HashSet<>());
         }
     }
@@ -102,12 +104,12 @@ public final class MemberDiscovery {
             return;
         }
         tried.add(server);
-        queriedAtNanos = System.nanoTime();
+        queriedAtNanos = timer.nanoTime();
         get(authenticated, server, "/v1/status", view -> {
             view.members.forEach(member -> probe(member, view.clusterId));
             if (view.isDenied) {
                 // Back off, because each denied request adds an entry to the server's audit log.
-                notBeforeNanos = System.nanoTime() + PAUSE_NANOS_MAX;
+                notBeforeNanos = timer.nanoTime() + PAUSE_NANOS_MAX;
             } else if (!view.hasLeader) {
                 queryNext(tried);
                 return;
@@ -126,7 +128,7 @@ public final class MemberDiscovery {
         probes.compute(
                 member,
                 (key, last) -> new Probe(
-                        System.nanoTime(),
+                        timer.nanoTime(),
                         last == null ? PAUSE_NANOS_MIN : Math.min(PAUSE_NANOS_MAX, 2 * last.pauseNanos())));
         get(anonymous, member, "/version", view -> {
             if (!clusterId.isEmpty() && view.clusterId.equals(clusterId)) {

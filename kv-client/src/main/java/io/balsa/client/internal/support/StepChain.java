@@ -27,7 +27,7 @@ public final class StepChain extends Supervisor.Task {
     private long ticket;
 
     private int running;
-    private long dueNanos = System.nanoTime();
+    private long dueNanos;
     private @Nullable CompletableFuture<?> awaited;
     private int ticksLeft = LATE_TICKS_MAX;
 
@@ -89,7 +89,7 @@ public final class StepChain extends Supervisor.Task {
     }
 
     private synchronized long expect(long nanos, @Nullable CompletableFuture<?> future) {
-        dueNanos = System.nanoTime() + nanos;
+        dueNanos = supervisor.clock().nanoTime() + nanos;
         awaited = future;
         ticksLeft = LATE_TICKS_MAX;
         return ++ticket;
@@ -117,7 +117,7 @@ public final class StepChain extends Supervisor.Task {
     protected void repair(long nowNanos) {
         Runnable restart;
         synchronized (this) {
-            boolean isDue = System.nanoTime() - dueNanos >= 0 || (awaited != null && awaited.isDone());
+            boolean isDue = supervisor.clock().nanoTime() - dueNanos >= 0 || (awaited != null && awaited.isDone());
             if (running > 0 || !isDue || --ticksLeft > 0) {
                 return;
             }

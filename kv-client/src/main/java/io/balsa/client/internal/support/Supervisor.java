@@ -39,7 +39,7 @@ public final class Supervisor implements AutoCloseable {
         protected abstract void repair(long nowNanos);
     }
 
-    private final SuspendAwareClock clock;
+    private final Scheduler clock;
     private final Executor threads;
     private final Thread thread;
     private volatile boolean closed;
@@ -55,17 +55,21 @@ public final class Supervisor implements AutoCloseable {
     private long logAtNanos;
 
     /** Starts the supervisor, which hands work that may block to {@code threads}. */
-    public Supervisor(SuspendAwareClock clock, Executor threads) {
+    public Supervisor(Scheduler clock, Executor threads) {
         this.clock = clock;
         this.threads = threads;
-        this.logAtNanos = clock.nanos();
+        this.logAtNanos = clock.nanoTimeWithSuspends();
         this.thread = new DaemonThreads("balsa-client-supervisor").newThread(this::run);
         thread.start();
     }
 
     /** Returns the current time on the clock that is passed to tasks. */
     public long nowNanos() {
-        return clock.nanos();
+        return clock.nanoTimeWithSuspends();
+    }
+
+    public Scheduler clock() {
+        return clock;
     }
 
     /** Runs work that may block on another thread. */
@@ -102,7 +106,7 @@ public final class Supervisor implements AutoCloseable {
             try {
                 LockSupport.parkNanos(TICK_NANOS);
                 boolean unused = Thread.interrupted(); // A set flag would make every park return immediately.
-                long nowNanos = clock.nanos();
+                long nowNanos = clock.nanoTimeWithSuspends();
                 enforceAll(nowNanos);
                 if (ticksToSkip > 0) {
                     ticksToSkip--;

@@ -5,17 +5,25 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The time that a caller is willing to wait, counted from construction. Immutable and safe from overflow. */
 public final class TimeLimit {
     /** The maximum time limit, which leaves headroom for arithmetic in nanoseconds. */
     public static final Duration FOREVER = Duration.ofDays(36_500);
 
-    private final long beginNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private final long beginNanos;
     private final Duration total;
 
-    /** Starts the time limit. A negative duration counts as zero. */
+    /** Starts a limit in real time. A negative duration counts as zero. */
     public TimeLimit(Duration wait) {
+        this(wait, System::nanoTime);
+    }
+
+    public TimeLimit(Duration wait, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        beginNanos = nanoTime.getAsLong();
         total = Objects.requireNonNull(wait, "wait is null").isNegative() ? Duration.ZERO : min(wait, FOREVER);
     }
 
@@ -24,7 +32,7 @@ public final class TimeLimit {
     }
 
     public Duration left() {
-        return Duration.ofNanos(Math.max(0, total.toNanos() - (System.nanoTime() - beginNanos)));
+        return Duration.ofNanos(Math.max(0, total.toNanos() - (nanoTime.getAsLong() - beginNanos)));
     }
 
     public boolean isExpired() {

@@ -12,7 +12,14 @@ public final class TimerThread implements Scheduler, AutoCloseable {
 
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, new DaemonThreads(NAME));
 
+    private final SuspendAwareClock withSuspends;
+
     public TimerThread() {
+        this(SuspendAwareClock.SYSTEM);
+    }
+
+    public TimerThread(SuspendAwareClock withSuspends) {
+        this.withSuspends = withSuspends;
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -25,6 +32,11 @@ public final class TimerThread implements Scheduler, AutoCloseable {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long nanoTimeWithSuspends() {
+        return withSuspends.nanos();
     }
 
     @Override
