@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ final class CacheSubscription implements Watch {
     // Guarded by this. The undelivered events, in the order of their delivery.
     private final Deque<Changes> backlog = new ArrayDeque<>();
     private final Map<Key, Change> combined = new TreeMap<>();
+    /** Kept apart, because a bad value does not replace the last good one. */
+    private final Map<Key, Change> combinedUndecodable = new TreeMap<>();
+
     private boolean hasProgress;
     private @Nullable String outage;
     private @Nullable NotAppliedException refusal;
@@ -41,7 +45,7 @@ final class CacheSubscription implements Watch {
     }
 
     synchronized void changed(long revision, List<Change> changes) {
-        if (backlogBytes >= BACKLOG_BYTES_MAX || !combined.isEmpty()) {
+        if (backlogBytes >= BACKLOG_BYTES_MAX || hasCombined()) {
             changes.forEach(this::combine);
         } else if (!changes.isEmpty()) {
             long bytes = bytes(changes);
@@ -51,7 +55,16 @@ final class CacheSubscription implements Watch {
         advanceTo(revision);
     }
 
+    private boolean hasCombined() {
+        return !combined.isEmpty() || !combinedUndecodable.isEmpty();
+    }
+
     private void combine(Change change) {
+        if (change.failure() != null) {
+            combinedUndecodable.put(change.key(), change);
+            return;
+        }
+        combinedUndecodable.remove(change.key());
         KeyValue known = combined.getOrDefault(change.key(), change).previous().orElse(null);
         if (known == null && change.now().isEmpty()) {
             combined.remove(change.key());
@@ -121,10 +134,14 @@ final class CacheSubscription implements Watch {
             call = () -> listener.changed(changes);
             backlogBytes -= bytes(changes.changes());
             backlog.remove();
-        } else if (!combined.isEmpty()) {
-            Changes changes = Changes.of(newestRevision, List.copyOf(combined.values()));
+        } else if (hasCombined()) {
+            Changes changes = Changes.of(
+                    newestRevision,
+                    Stream.concat(combinedUndecodable.values().stream(), combined.values().stream())
+                            .toList());
             call = () -> listener.changed(changes);
             combined.clear();
+            combinedUndecodable.clear();
         } else if (hasProgress) {
             long revision = newestRevision;
             call = () -> listener.progress(revision);

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +37,20 @@ import org.jspecify.annotations.Nullable;
 public final class CachedPrefix implements AutoCloseable {
     /** State that is derived from the entries, and changes atomically with them. */
     interface View {
-        View NONE = changes -> () -> {};
+        View NONE = new View() {};
 
         /**
-         * Prepares for changes while the cache is still readable, and returns the action that applies them under the
-         * write lock. Both steps may be repeated after an error.
+         * Prepares for changes while the cache is still readable. Returns the action that applies them under the write
+         * lock, and converts the applied changes for the listeners. Both steps may be repeated after an error.
          */
-        Runnable prepare(List<Change> changes);
+        default UnaryOperator<List<Change>> prepare(List<Change> changes) {
+            return UnaryOperator.identity();
+        }
+
+        /** Returns what a new listener gets first. */
+        default List<Change> listing(Collection<KeyValue> entries) {
+            return entries.stream().map(Change::put).toList();
+        }
     }
 
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -54,6 +62,7 @@ public final class CachedPrefix implements AutoCloseable {
     private final Function<WatchListener, RetryingListener> withRetries;
     private final Executor listenerThreads;
     private final LongSupplier nanoTime;
+    private final View view;
     private final Watch watch;
     private volatile String lastError = "";
 
@@ -64,9 +73,13 @@ public final class CachedPrefix implements AutoCloseable {
 
     private long revision = -1;
     private long currentAtNanos;
+    /** The cause of the current outage, or null if there is none. */
+    private @Nullable String outage;
+
     private boolean isClosed;
 
-    private CachedPrefix(Collection<KeyValue> items) {
+    CachedPrefix(Collection<KeyValue> items, View view) {
+        this.view = view;
         withRetries = listener -> new RetryingListener(Watched.prefix(""), listener, () -> false);
         listenerThreads =
                 task -> new DaemonThreads("balsa-client-watch").newThread(task).start();
@@ -77,6 +90,8 @@ public final class CachedPrefix implements AutoCloseable {
             revision = Math.max(revision, item.modRevision());
         }
         currentAtNanos = nanoTime.getAsLong();
+        List<Change> all = View.NONE.listing(entries.values());
+        var unused = view.prepare(all).apply(all);
         ready.complete(this);
     }
 
@@ -87,14 +102,15 @@ public final class CachedPrefix implements AutoCloseable {
      * @return the cache
      */
     public static CachedPrefix of(Collection<KeyValue> items) {
-        return new CachedPrefix(Objects.requireNonNull(items, "items is null"));
+        return new CachedPrefix(Objects.requireNonNull(items, "items is null"), View.NONE);
     }
 
     private CachedPrefix(Watches watches, Watched prefix, View view) {
         withRetries = listener -> new RetryingListener(prefix, listener, watches::isClosing);
-        listenerThreads = watches::run;
+        this.view = view;
+        listenerThreads = new ListenerThreads(watches::run, this::revision);
         nanoTime = watches.timer::nanoTimeWithSuspends;
-        watch = watches.open(prefix.initial(), new Updater(view), this::ended);
+        watch = watches.open(prefix.initial(), new Updater(), this::ended);
     }
 
     /**
@@ -130,16 +146,10 @@ public final class CachedPrefix implements AutoCloseable {
      * accessed only from listener calls.
      */
     private final class Updater implements WatchSession.TlsListener, WatchSession.ClusterListener {
-        private final View view;
-
         /** The listing that is being loaded, or null while changes are applied directly to {@link #entries}. */
         private @Nullable NavigableMap<Key, KeyValue> next = new TreeMap<>();
 
         private boolean isListingComplete;
-
-        Updater(View view) {
-            this.view = view;
-        }
 
         @Override
         public void clusterReplaced() {
@@ -165,14 +175,14 @@ public final class CachedPrefix implements AutoCloseable {
                 publishListing(changes.revision());
                 return;
             }
-            Runnable updateView = view.prepare(changes.changes());
+            UnaryOperator<List<Change>> updateView = view.prepare(changes.changes());
             lock.writeLock().lock();
             try {
                 List<Change> applied = apply(changes, entries);
                 cachedSnapshot = null;
-                updateView.run();
+                List<Change> announced = updateView.apply(applied);
                 advanceTo(changes.revision());
-                announce(changes.revision(), applied);
+                announce(changes.revision(), announced);
             } finally {
                 lock.writeLock().unlock();
             }
@@ -197,7 +207,13 @@ public final class CachedPrefix implements AutoCloseable {
         @Override
         public void disconnected(String reason) {
             lastError = "; " + reason;
-            subscriptions.forEach(subscription -> subscription.disconnected(reason));
+            lock.writeLock().lock();
+            try {
+                outage = reason;
+                subscriptions.forEach(subscription -> subscription.disconnected(reason));
+            } finally {
+                lock.writeLock().unlock();
+            }
         }
 
         @Override
@@ -229,12 +245,11 @@ public final class CachedPrefix implements AutoCloseable {
                 return;
             }
             List<Change> missed = read(() -> differences(listing, last));
-            Runnable updateView = view.prepare(missed);
+            UnaryOperator<List<Change>> updateView = view.prepare(missed);
             lock.writeLock().lock();
             try {
                 // These steps can run out of memory. They come first, so that a retry finds the same differences.
-                updateView.run();
-                announce(last, missed);
+                announce(last, updateView.apply(missed));
                 entries = listing;
                 cachedSnapshot = null;
                 next = null;
@@ -290,6 +305,7 @@ public final class CachedPrefix implements AutoCloseable {
 
     private void advanceTo(long last) {
         revision = last;
+        outage = null;
         currentAtNanos = nanoTime.getAsLong();
         revisionAdvanced.signalAll();
     }
@@ -404,8 +420,11 @@ public final class CachedPrefix implements AutoCloseable {
             }
             CacheSubscription subscription =
                     new CacheSubscription(withRetries.apply(listener), listenerThreads, subscriptions::remove);
-            subscription.changed(0, entries.values().stream().map(Change::put).toList());
+            subscription.changed(0, view.listing(entries.values()));
             subscription.progress(revision);
+            if (outage != null) {
+                subscription.disconnected(outage);
+            }
             subscriptions.add(subscription);
             return subscription;
         });

@@ -11,7 +11,20 @@ public final class Change {
     private final @Nullable KeyValue now;
     private final @Nullable KeyValue previous;
 
+    /** Why a typed cache has ignored this change, or null if it has not. */
+    private final @Nullable UndecodableException failure;
+
     private Change(Key key, long revision, @Nullable KeyValue now, @Nullable KeyValue previous) {
+        this(key, revision, now, previous, null);
+    }
+
+    private Change(
+            Key key,
+            long revision,
+            @Nullable KeyValue now,
+            @Nullable KeyValue previous,
+            @Nullable UndecodableException failure) {
+        this.failure = failure;
         this.key = Objects.requireNonNull(key, "key is null");
         this.revision = revision;
         this.now = now;
@@ -51,6 +64,15 @@ public final class Change {
 
     Change replacing(@Nullable KeyValue entry) {
         return new Change(key, revision, now, entry);
+    }
+
+    Change undecodable(UndecodableException cause) {
+        return new Change(key, revision, now, null, cause);
+    }
+
+    @Nullable
+    UndecodableException failure() {
+        return failure;
     }
 
     /** {@return the key that changed} */

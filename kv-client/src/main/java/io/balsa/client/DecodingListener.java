@@ -16,16 +16,10 @@ final class DecodingListener<T> implements WatchListener {
 
     private final Codec<T> codec;
     private final TypedListener<T> listener;
-    private final boolean omitsUndecodablePrevious;
 
     DecodingListener(Codec<T> codec, TypedListener<T> listener) {
-        this(codec, listener, false);
-    }
-
-    DecodingListener(Codec<T> codec, TypedListener<T> listener, boolean omitsUndecodablePrevious) {
         this.codec = codec;
         this.listener = listener;
-        this.omitsUndecodablePrevious = omitsUndecodablePrevious;
     }
 
     @Override
@@ -38,7 +32,7 @@ final class DecodingListener<T> implements WatchListener {
                 continue;
             }
             TypedValue<T> value = TypedValue.of(now, codec);
-            UndecodableException failure = value.failure();
+            UndecodableException failure = change.failure() == null ? value.failure() : change.failure();
             if (failure == null) {
                 decoded.add(withPrevious(TypedChange.put(value), change));
             } else {
@@ -53,7 +47,6 @@ final class DecodingListener<T> implements WatchListener {
     private TypedChange<T> withPrevious(TypedChange<T> typed, Change change) {
         return change.previous()
                 .map(entry -> TypedValue.of(entry, codec))
-                .filter(previous -> !omitsUndecodablePrevious || previous.failure() == null)
                 .map(typed::withPrevious)
                 .orElse(typed);
     }

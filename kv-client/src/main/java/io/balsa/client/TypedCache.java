@@ -2,16 +2,18 @@ package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.logging.Logger;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +44,9 @@ public final class TypedCache<T> implements AutoCloseable {
      * @return the cache
      */
     public static <T> TypedCache<T> of(Collection<KeyValue> items, Codec<T> codec) {
-        CachedPrefix raw = CachedPrefix.of(items);
+        Objects.requireNonNull(items, "items is null");
         Decoded<T> decoded = new Decoded<>(Objects.requireNonNull(codec, "codec is null"));
-        decoded.prepare(items.stream().map(Change::put).toList()).run();
-        return new TypedCache<>(raw, decoded);
+        return new TypedCache<>(new CachedPrefix(items, decoded), decoded);
     }
 
     static <T> CompletableFuture<TypedCache<T>> open(
@@ -89,7 +90,7 @@ public final class TypedCache<T> implements AutoCloseable {
 
     /**
      * Reports the current entries and then each change, as described for {@link CachedPrefix#onChange}.
-     * {@link TypedChange#previous} is empty if the replaced value cannot be decoded.
+     * The listener sees the same values as this cache, so {@link TypedChange#previous} is the last good value.
      *
      * @param listener the listener to notify
      * @return a handle that removes the listener; closing the cache also removes it
@@ -97,7 +98,7 @@ public final class TypedCache<T> implements AutoCloseable {
      */
     public Watch onChange(TypedListener<T> listener) {
         Objects.requireNonNull(listener, "listener is null");
-        return raw.onChange(new DecodingListener<>(decoded.codec, listener, /* omitsUndecodablePrevious= */ true));
+        return raw.onChange(new DecodingListener<>(decoded.codec, listener));
     }
 
     /** {@return the store revision up to which all changes are included in the cache} */
@@ -132,6 +133,8 @@ public final class TypedCache<T> implements AutoCloseable {
     private static final class Decoded<T> implements CachedPrefix.View {
         private final Codec<T> codec;
         private final NavigableMap<Key, TypedValue<T>> entries = new TreeMap<>();
+        /** The keys whose current value cannot be decoded. */
+        private final Map<Key, Change> ignored = new TreeMap<>();
         /** Volatile, because concurrent readers set it. */
         private volatile @Nullable NavigableMap<Key, TypedValue<T>> cachedSnapshot;
 
@@ -140,26 +143,40 @@ public final class TypedCache<T> implements AutoCloseable {
         }
 
         @Override
-        public Runnable prepare(List<Change> changes) {
-            List<Runnable> updates = new ArrayList<>();
-            for (Change change : changes) {
-                if (change.now().isEmpty()) {
-                    updates.add(() -> entries.remove(change.key()));
-                    continue;
-                }
-                TypedValue<T> value = TypedValue.of(change.now().orElseThrow(), codec);
-                UndecodableException failure = value.failure();
-                if (failure == null) {
-                    updates.add(() -> entries.put(change.key(), value));
-                } else {
-                    Logger.getLogger(BalsaClient.class.getName())
-                            .warning("a cache ignored a value: " + failure.getMessage());
-                }
+        public UnaryOperator<List<Change>> prepare(List<Change> changes) {
+            List<Supplier<Change>> updates = changes.stream().map(this::prepare).toList();
+            return applied -> {
+                cachedSnapshot = null;
+                return updates.stream().map(Supplier::get).toList();
+            };
+        }
+
+        /** Decodes a change, and returns the action that applies it and yields it as this view sees it. */
+        private Supplier<Change> prepare(Change change) {
+            Key key = change.key();
+            TypedValue<T> value =
+                    change.now().map(now -> TypedValue.of(now, codec)).orElse(null);
+            UndecodableException failure = value == null ? null : value.failure();
+            if (failure != null) {
+                failure.logOnce("a cache ignored a value");
+                Change bad = change.undecodable(failure);
+                return () -> {
+                    ignored.put(key, bad);
+                    return bad;
+                };
             }
             return () -> {
-                cachedSnapshot = null;
-                updates.forEach(Runnable::run);
+                ignored.remove(key);
+                TypedValue<T> previous = value == null ? entries.remove(key) : entries.put(key, value);
+                return change.replacing(previous == null ? null : previous.raw());
             };
+        }
+
+        @Override
+        public List<Change> listing(Collection<KeyValue> undecoded) {
+            return Stream.concat(
+                            ignored.values().stream(), entries.values().stream().map(value -> Change.put(value.raw())))
+                    .toList();
         }
 
         NavigableMap<Key, TypedValue<T>> snapshot() {

@@ -1,8 +1,6 @@
 package io.balsa.client;
 
 import java.util.List;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /**
  * Receives the decoded events of a watch or a {@link TypedCache}. The rules for threads and exceptions in
@@ -22,13 +20,12 @@ public interface TypedListener<T> {
 
     /**
      * Called for a value that cannot be decoded, before the other changes of its revision. The watch continues. The
-     * default implementation logs a warning.
+     * default implementation logs a warning, unless a cache has done so.
      *
      * @param value the error, which identifies the key and its revision
      */
     default void undecodable(UndecodableException value) {
-        Logger.getLogger(BalsaClient.class.getName())
-                .log(Level.WARNING, "a watch skipped a change: {0}", value.getMessage());
+        value.logOnce("a watch skipped a change");
     }
 
     /**

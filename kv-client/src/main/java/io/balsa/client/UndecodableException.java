@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.support.OneLine;
 import java.util.List;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a {@link Codec} cannot decode a stored value. The message includes the key and its revision. */
@@ -9,6 +10,8 @@ public final class UndecodableException extends NotAppliedException {
     private static final String CODE = "undecodable";
 
     private static final long serialVersionUID = 1L;
+
+    private transient volatile boolean isLogged;
 
     private final byte[] key;
     /** The revision that wrote the value. */
@@ -50,5 +53,13 @@ public final class UndecodableException extends NotAppliedException {
     @Override
     BalsaException inCallersThread() {
         return new UndecodableException(String.valueOf(getMessage()), key, modRevision, this);
+    }
+
+    /** Logs a warning, unless this value already has one. All listeners of a cache get the same exception. */
+    void logOnce(String consequence) {
+        if (!isLogged) {
+            isLogged = true;
+            Logger.getLogger(BalsaClient.class.getName()).warning(consequence + ": " + getMessage());
+        }
     }
 }

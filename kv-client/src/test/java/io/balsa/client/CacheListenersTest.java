@@ -118,6 +118,12 @@ final class CacheListenersTest {
             resume.countDown();
             expect("undecodable b", "0 a:>2", "undecodable a", "6 b:>6");
             assertThat(cache.snapshot().values()).extracting(TypedValue::value).containsExactly(2, 6);
+
+            cache.onChange(recorder);
+            expect("undecodable a", "0 a:>2 b:>6");
+            cache.onChange((revision, changes) -> events.add("with the default for bad values"));
+            expect("with the default for bad values");
+            assertThat(warnings.containing("a watch skipped")).isZero();
         }
     }
 
@@ -164,6 +170,24 @@ final class CacheListenersTest {
     }
 
     @Test
+    void listenersThatBlockTogetherAllGetAChange() throws Exception {
+        TypedCache<Integer> cache = cache((target, out) -> {
+            out.progress(1);
+            resume.await();
+            out.put(2, "a").hang();
+        });
+        CountDownLatch running = new CountDownLatch(20);
+        for (int i = 0; i < 20; i++) {
+            cache.onChange((revision, changes) -> {
+                running.countDown();
+                BatchFixture.awaitQuietly(running);
+            });
+        }
+        resume.countDown();
+        assertThat(running.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void fullBacklogKeepsTheNetChangeOfEachKey() throws Exception {
         List<Runnable> deliveries = new ArrayList<>();
         CacheSubscription subscription = new CacheSubscription(
@@ -180,9 +204,13 @@ final class CacheListenersTest {
                 List.of(
                         Change.delete(Key.of("brief"), 8).replacing(entry("brief", 4)),
                         Change.delete(Key.of("old"), 8).replacing(entry("old", 2))));
+        subscription.changed(
+                8,
+                List.of(Change.put(entry("a", 7))
+                        .undecodable(UndecodableException.of(entry("a", 7), new IOException("odd")))));
         assertThat(deliveries).hasSize(1);
         deliveries.get(0).run();
-        expect("undecodable large", "8 a:2>6 old:2>");
+        expect("undecodable large", "undecodable a", "8 a:2>6 old:2>");
 
         subscription.changed(10, List.of(Change.put(entry("b", 10))));
         subscription.changed(12, List.of(Change.put(entry("c", 12))));
@@ -205,10 +233,15 @@ final class CacheListenersTest {
                 });
                 BalsaClient client = BalsaClient.connect(server.url())) {
             RecordingListener listener = new RecordingListener();
-            client.cached("", CallOption.deadline(LONG)).onChange(listener);
+            CachedPrefix cache = client.cached("", CallOption.deadline(LONG));
+            cache.onChange(listener);
             listener.expect("0 +a", "progress 3");
             resume.countDown();
             listener.expect("disconnected");
+
+            RecordingListener late = new RecordingListener();
+            cache.onChange(late);
+            late.expect("0 +a", "progress 3", "disconnected");
         }
     }
 
