@@ -67,7 +67,8 @@ public final class DistributedReadWriteLock {
      * Acquires the lock for reading, after all earlier writers. The wait continues during server outages. If the call
      * fails, the caller leaves the queue. A paused reader can lose the lock unnoticed: see {@link Permit#key}.
      *
-     * @param wait the maximum time to wait for writers, which may be zero
+     * @param wait the maximum time to wait for writers, which may be zero. Earlier readers can add to it: they pass
+     *     the queue one at a time, and one that has stalled fails this call after the client's deadline
      * @return the read lock; close it to release it
      * @throws NotAppliedException with the code {@code lock_held} if the lock did not become free in time,
      *     {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
@@ -109,16 +110,25 @@ public final class DistributedReadWriteLock {
     }
 
     private @Nullable Permit queueToRead(Waiter waiter) {
+        // Granted in advance, because readers pass the head of the queue one at a time.
+        RenewingLease lease = queue.lease(waiter);
+        try {
+            return queueToRead(waiter, lease);
+        } catch (RuntimeException | Error failure) {
+            lease.close();
+            throw failure;
+        }
+    }
+
+    private @Nullable Permit queueToRead(Waiter waiter, RenewingLease lease) {
         CompletableFuture<Held> queued = queueLock.value(READER).acquireAsync(TimeLimit.FOREVER);
         try {
-            Held first = queue.awaitHead(waiter, queued, () -> {
-                if (queue.head(waiter)
-                        .filter(head -> !head.value().equals(READER))
-                        .isPresent()) {
+            Held first = queue.awaitHead(waiter, queued, head -> {
+                if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
                     throw timedOut(waiter, "a writer holds it or is waiting for it");
                 }
             });
-            return queue.take(waiter, first);
+            return queue.take(waiter, first, lease);
         } finally {
             Futures.discard(queued);
         }

@@ -4,6 +4,7 @@ import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,36 +12,43 @@ import org.jspecify.annotations.Nullable;
  * holds it only until it has stored its permit as a key with a separate lease.
  */
 record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL_MIN = Duration.ofMillis(250);
+    private static final Duration POLL_MAX = Duration.ofSeconds(2);
 
     /**
      * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that no
      * permit is available. This method therefore keeps waiting after the timeout while the queue is advancing.
      *
-     * @param checkAvailable runs repeatedly after the timeout, and throws if no permit is available
+     * @param checkAvailable gets the head repeatedly after the timeout, and throws if no permit is available
      */
-    Held awaitHead(Waiter waiter, CompletableFuture<Held> queued, Runnable checkAvailable) {
+    Held awaitHead(Waiter waiter, CompletableFuture<Held> queued, Consumer<Optional<Holder>> checkAvailable) {
         waiter.wakeOn(queued);
         waiter.await(queued::isDone, waiter.limit().left());
         long head = -1;
         TimeLimit stalled = calls.leases().limit(calls.options().deadline());
+        Duration pause = POLL_MIN;
         while (!queued.isDone()) {
-            checkAvailable.run();
-            if (waiter.await(queued::isDone, POLL)) {
-                break;
-            }
-            long current = head(waiter).map(Holder::fence).orElse(0L);
+            Optional<Holder> first = head(waiter);
+            checkAvailable.accept(first);
+            long current = first.map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
                 stalled = calls.leases().limit(calls.options().deadline());
-            } else if (stalled.isExpired()) {
+            } else if (stalled.isExpired() && !queued.isDone()) {
                 throw new NotAppliedException(
                         "lock_held",
                         permits.recipe() + ": no permit within " + waiter.limit()
                                 + ": an earlier waiter blocks the queue");
             }
+            waiter.await(queued::isDone, TimeLimit.min(pause, stalled.left()));
+            pause = TimeLimit.min(pause.multipliedBy(2), POLL_MAX);
         }
         return waiter.get(queued);
+    }
+
+    /** Grants the lease for a permit. The caller must close it, unless {@link #take} returns a permit. */
+    RenewingLease lease(Waiter waiter) {
+        return waiter.lease(lock.ttl()).forLock(lock.name());
     }
 
     Optional<Holder> head(Waiter waiter) {
@@ -52,8 +60,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
      * next caller has reached the head. If its outcome is unknown, revoking the lease removes or prevents the key.
      */
     @Nullable
-    Permit take(Waiter waiter, Held first) {
-        RenewingLease lease = waiter.lease(lock.ttl()).forLock(lock.name());
+    Permit take(Waiter waiter, Held first, RenewingLease lease) {
         Permit permit = null;
         try {
             Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));

@@ -84,7 +84,7 @@ public final class Semaphore {
         }
         CompletableFuture<Held> queued = queueLock.acquireAsync(TimeLimit.FOREVER);
         try {
-            Held first = queue.awaitHead(waiter, queued, () -> {
+            Held first = queue.awaitHead(waiter, queued, head -> {
                 if (permits.areComplete(waiter)) {
                     throw exhausted(waiter);
                 }
@@ -92,7 +92,7 @@ public final class Semaphore {
             waiter.wakeOn(first.lost());
             while (first.isAlive()) {
                 if (!permits.areComplete(waiter)) {
-                    return queue.take(waiter, first);
+                    return queue.take(waiter, first, queue.lease(waiter));
                 }
                 if (!waiter.awaitChange(permits.prefix(), first)) {
                     throw exhausted(waiter);

@@ -6,11 +6,14 @@ import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.Holder;
+import io.balsa.client.ListQuery;
 import io.balsa.client.LockInfo;
 import io.balsa.client.LockPage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,7 +53,7 @@ public final class LocksCommand extends ClientCommand {
         }
         LockInfo lock = client.lock(name).info().orElse(null);
         if (lock == null) {
-            line().getErr().println("balsa: no holder: " + ExitCodes.oneLine(name));
+            line().getErr().println("balsa: no holder: " + ExitCodes.oneLine(name) + recipeHint(client, name));
             return ExitCodes.NOT_FOUND;
         }
         if (json()) {
@@ -59,6 +62,22 @@ public final class LocksCommand extends ClientCommand {
             printQueue(lock);
         }
         return ExitCodes.OK;
+    }
+
+    /** Points to a read-write lock or semaphore of this name that is in use, or returns an empty string. */
+    private static String recipeHint(BalsaClient client, String name) {
+        for (String path : List.of("rwlocks/" + name, "semaphores/" + name)) {
+            try {
+                if (client.lock(path).holder().isPresent()
+                        || client.count(ListQuery.prefix(path + "/0")).keys() > 0) {
+                    String shown = ExitCodes.oneLine(path);
+                    return "; try 'balsa locks " + shown + "' and 'balsa list " + shown + "/'";
+                }
+            } catch (BalsaException | IllegalArgumentException noHint) {
+                // The user may lack the permission, or the name may be too long.
+            }
+        }
+        return "";
     }
 
     private void list(BalsaClient client, String names) throws IOException {

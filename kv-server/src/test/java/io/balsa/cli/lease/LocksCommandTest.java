@@ -55,6 +55,16 @@ final class LocksCommandTest {
     }
 
     @Test
+    void nameOfAReadWriteLockWithReadersGetsAHint() {
+        String notHeld = "{\"code\":\"not_held\",\"outcome\":\"not_applied\"}";
+        terminal.respondOnce(404, notHeld);
+        terminal.respondOnce(404, notHeld);
+        terminal.respond(200, "{\"count\":2,\"more\":false}");
+        assertThat(terminal.run("locks", "index")).isEqualTo(1);
+        assertThat(terminal.err()).contains("try 'balsa locks rwlocks/index' and 'balsa list rwlocks/index/'");
+    }
+
+    @Test
     void onlyANamedLockWithoutAHolderExitsWithOne() {
         terminal.problem(404, "not_held", "not_applied");
         assertThat(terminal.run("locks", "job", "-o", "json")).isEqualTo(1);
