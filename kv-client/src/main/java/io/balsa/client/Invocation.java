@@ -688,6 +688,9 @@ final class Invocation<T> {
             unreadable(endpoint, reply, malformed);
             return;
         }
+        if (call.options().consistency() == Consistency.STALE && !endpoints.followsReplacement()) {
+            cluster.markServed(); // Even a cluster without a leader has now given data to the caller.
+        }
         call.onServed().accept(cluster);
         result.complete(value);
     }

@@ -209,6 +209,7 @@ final class WatchSession implements Watch {
                 throw new IOException(failure == null ? "cancelled" : failure.getMessage());
             }
             if (part.status() == 200) {
+                cluster.responded();
                 lines.add(part.bytes(), this::event);
                 cursor.deliverListing();
             } else {

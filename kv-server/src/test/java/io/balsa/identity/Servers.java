@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Creates real servers, performs an operator's steps on them, and stops them after each test. */
-final class Servers implements AfterEachCallback {
+public final class Servers implements AfterEachCallback {
     static final Duration WAIT_MAX = LocalNode.WAIT_MAX;
 
     private final List<LocalNode> nodes = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Servers implements AfterEachCallback {
     }
 
     /** Starts a server with short timeouts. These tests wait for many elections, and tolerate additional ones. */
-    static void start(LocalNode node, String... options) throws Exception {
+    public static void start(LocalNode node, String... options) throws Exception {
         node.start(Stream.concat(Stream.of("--election-ms=300-600"), Stream.of(options))
                 .toArray(String[]::new));
     }
@@ -65,6 +65,10 @@ final class Servers implements AfterEachCallback {
         String backup = node.data + ".backup";
         node.balsa("backup", backup);
         wipe(node);
+        restore(node, backup);
+    }
+
+    public static void restore(LocalNode node, String backup) {
         run(new RestoreCommand(), backup, "--data-dir=" + node.data, "--id=" + node.id, "--raft=" + node.raft);
     }
 
@@ -93,7 +97,7 @@ final class Servers implements AfterEachCallback {
         n1.stop();
     }
 
-    static Exchange send(LocalNode node, String request, String body) throws IOException, InterruptedException {
+    public static Exchange send(LocalNode node, String request, String body) throws IOException, InterruptedException {
         return Exchange.of(request, body, "Raft-Forward: true").sendTo(URI.create(node.url));
     }
 
@@ -116,13 +120,13 @@ final class Servers implements AfterEachCallback {
         return succeed(node, "GET /v1/kv/" + key, "").field("value");
     }
 
-    static String uuid(LocalNode node) {
+    public static String uuid(LocalNode node) {
         eventually(
                 () -> assertThat(send(node, "GET /version", "").responseBody()).contains("\"clusterUuid\":\""));
         return succeed(node, "GET /version", "").field("clusterUuid");
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(50))
                 .atMost(WAIT_MAX)

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,6 +26,11 @@ public final class HttpProxy implements AutoCloseable {
     /** Handles one request, and may block. If it throws, the client's connection is closed. */
     public interface Handler {
         void handle(Request request, Link client) throws IOException, InterruptedException;
+    }
+
+    /** Delays a part of a response. */
+    public interface Pause {
+        void await() throws InterruptedException;
     }
 
     /** A request, whose body has one character per byte. */
@@ -60,6 +66,7 @@ public final class HttpProxy implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket();
     private final Supplier<Handler> handlers;
+    private final CompletableFuture<Void> accepting;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("http-proxy"));
 
@@ -72,7 +79,7 @@ public final class HttpProxy implements AutoCloseable {
         this.handlers = handlers;
         listener.setReuseAddress(true);
         listener.bind(address, 512);
-        threads.execute(this::accept);
+        accepting = CompletableFuture.runAsync(this::accept, threads);
     }
 
     public String url() {
@@ -90,6 +97,7 @@ public final class HttpProxy implements AutoCloseable {
     @Override
     public void close() {
         closeQuietly(listener);
+        accepting.join(); // The port is free only once this has returned.
         threads.shutdownNow();
         closeConnections();
     }
@@ -150,18 +158,24 @@ public final class HttpProxy implements AutoCloseable {
         }
 
         /** Passes a response to the client, and returns when it has ended. */
-        public void relay(Response response) throws IOException {
+        public void relay(Response response, Pause beforeData) throws IOException, InterruptedException {
             try (response) {
                 write(socket, withoutConnectionHeader(response.head()), "");
-                response.body().transferTo(socket.getOutputStream());
+                byte[] data = new byte[8 << 10];
+                for (int count = response.body().read(data);
+                        count >= 0;
+                        count = response.body().read(data)) {
+                    beforeData.await();
+                    socket.getOutputStream().write(data, 0, count);
+                }
             }
             if (!response.header("Transfer-Encoding").isEmpty()) {
                 close(); // The stream may have broken off.
             }
         }
 
-        public void forward(int port, Request request) throws IOException {
-            relay(send(port, request));
+        public void forward(int port, Request request) throws IOException, InterruptedException {
+            relay(send(port, request), () -> {});
         }
 
         /** Responds in the proxy's own name. */

@@ -20,6 +20,7 @@ import org.springframework.boot.context.properties.bind.Name;
  * @param deadline Timeout of each call, including all retries.
  * @param consistency Consistency level of reads.
  * @param tls TLS settings.
+ * @param followReplacement Whether to continue in a cluster that has replaced the original one, as after a restore.
  */
 @ConfigurationProperties("balsa")
 public record BalsaProperties(
@@ -30,7 +31,32 @@ public record BalsaProperties(
         @Nullable Path tokenFile,
         @DefaultValue("5s") Duration deadline,
         @DefaultValue("linearizable") Consistency consistency,
-        @DefaultValue Tls tls) {
+        @DefaultValue Tls tls,
+        @DefaultValue("true") boolean followReplacement) {
+
+    /** Binds the properties. */
+    @ConstructorBinding
+    public BalsaProperties {}
+
+    /**
+     * Creates the properties of a client that follows a replacement.
+     *
+     * @param endpoints the server URLs
+     * @param token the authentication token
+     * @param tokenFile the file with the authentication token
+     * @param deadline the timeout of each call
+     * @param consistency the consistency level of reads
+     * @param tls the TLS settings
+     */
+    public BalsaProperties(
+            List<String> endpoints,
+            @Nullable String token,
+            @Nullable Path tokenFile,
+            Duration deadline,
+            Consistency consistency,
+            Tls tls) {
+        this(endpoints, token, tokenFile, deadline, consistency, tls, true);
+    }
 
     /**
      * The TLS settings: either an SSL bundle, or PEM files as paths or {@code classpath:} locations.

@@ -25,7 +25,9 @@ record ClientSettings(
         ObjectProvider<BalsaClientCustomizer> customizers) {
 
     void applyTo(ClientBuilder builder) {
-        builder.deadline(properties.deadline()).consistency(properties.consistency());
+        builder.deadline(properties.deadline())
+                .consistency(properties.consistency())
+                .followReplacement(properties.followReplacement());
         if (properties.token() != null && !properties.token().isBlank()) {
             builder.token(properties.token().strip());
         }

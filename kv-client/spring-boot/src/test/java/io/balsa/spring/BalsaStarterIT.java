@@ -125,6 +125,29 @@ class BalsaStarterIT {
 
     @Test
     @Tag("slow")
+    void propertyForbidsFollowingAReplacement() {
+        try (TestCluster home = TestCluster.start(1);
+                TestCluster other = TestCluster.start(1)) {
+            other.client().put("key", "other");
+            other.kill("n1");
+            try (ConfigurableApplicationContext context = run(
+                    Application.class,
+                    home,
+                    "balsa.follow-replacement=false",
+                    "balsa.endpoints=" + home.url("n1") + "," + other.url("n1"))) {
+                BalsaClient client = context.getBean(BalsaClient.class);
+                client.put("key", "home");
+                home.kill("n1");
+                other.restart("n1");
+
+                assertThatThrownBy(() -> client.get("key", CallOption.deadline(Duration.ofMinutes(1))))
+                        .hasFieldOrPropertyWithValue("code", "cluster_replaced");
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void theTokenComesFromItsFile(TestCluster cluster, @TempDir Path directory) throws Exception {
         String token = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =

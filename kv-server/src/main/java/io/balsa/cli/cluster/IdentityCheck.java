@@ -19,6 +19,19 @@ final class IdentityCheck {
 
     private IdentityCheck() {}
 
+    static List<Finding> sharedAddresses(Map<String, List<String>> uuidsByUrl) {
+        return uuidsByUrl.entrySet().stream()
+                .filter(address -> address.getValue().size() > 1)
+                .map(
+                        address -> new Finding(
+                                "two-clusters",
+                                address.getKey(),
+                                "this address leads to separate clusters, each with its own data and locks: "
+                                        + String.join(", ", address.getValue()),
+                                "Keep only the servers of one cluster in the load balancer's pool or the DNS name. Each server shows its cluster's UUID at /version."))
+                .toList();
+    }
+
     static List<Finding> conflicts(List<Server> responding) {
         List<Finding> differences = differences(responding);
         // A claim explains the difference, and needs another remedy: that server is already a member.

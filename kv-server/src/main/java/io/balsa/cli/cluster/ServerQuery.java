@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** Sends one request to one server, and explains a failure in terms of command-line options. Thread-safe. */
@@ -45,6 +46,16 @@ final class ServerQuery implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return Response.failed("interrupted");
+        }
+    }
+
+    /** Returns the UUID of the cluster that a new connection to the URL reaches, if any. */
+    Optional<String> clusterAt(String url) {
+        try {
+            return calls.clusterAt(url);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
         }
     }
 

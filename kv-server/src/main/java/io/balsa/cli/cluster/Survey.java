@@ -59,9 +59,15 @@ public final class Survey {
     }
 
     public Survey(List<Server> servers, Instant now) {
+        this(servers, Map.of(), now);
+    }
+
+    /** {@code uuidsByUrl} has the clusters that repeated connections to one URL have reached. */
+    Survey(List<Server> servers, Map<String, List<String>> uuidsByUrl, Instant now) {
         this.servers = servers;
         this.now = now;
-        conflicts = IdentityCheck.conflicts(responding());
+        List<Finding> shared = IdentityCheck.sharedAddresses(uuidsByUrl);
+        conflicts = shared.isEmpty() ? IdentityCheck.conflicts(responding()) : shared;
         source = servers.stream()
                 .filter(server -> server.cluster().isOk())
                 .max(Comparator.comparing((Server server) -> !server.members().isEmpty())

@@ -2,6 +2,7 @@ package io.balsa.cli.cluster;
 
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.cli.support.ClientOptions;
+import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.health.ClusterHealth;
 import io.balsa.json.JsonObject;
 import java.io.IOException;
@@ -9,12 +10,18 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Queries all endpoints in parallel. A round takes no longer than {@code --timeout}, however many servers hang. */
 public final class Surveyor implements AutoCloseable {
     private static final long RETRY_MILLIS = 250;
+
+    /** The connections to an address that may be a load balancer. They miss one of four random backends in 0.1% of cases. */
+    private static final int SAMPLES = 24;
 
     private final ClientOptions options;
     private final List<String> endpoints;
@@ -44,7 +51,8 @@ public final class Surveyor implements AutoCloseable {
      * @throws IllegalStateException if the caller is not permitted to see the cluster
      */
     public Survey survey() throws InterruptedException {
-        Survey survey = new Survey(new Round().run(), Instant.now());
+        Round round = new Round();
+        Survey survey = new Survey(round.run(), round.uuidsByUrl(), Instant.now());
         for (Server server : survey.servers()) {
             if (server.cluster().isDenied() && !survey.hasCluster()) {
                 throw new IllegalStateException("could not check the cluster at " + server.url() + ": "
@@ -152,6 +160,7 @@ public final class Surveyor implements AutoCloseable {
         /** The results by URL. Each starts as a timeout, and is replaced when the response arrives. */
         private final Map<String, Server> servers = new LinkedHashMap<>();
 
+        private final Map<String, Set<String>> uuids = new TreeMap<>();
         private int running;
 
         synchronized List<Server> run() throws InterruptedException {
@@ -186,9 +195,42 @@ public final class Surveyor implements AutoCloseable {
                         start(Survey.urlOf(member));
                     }
                 }
+                if (endpoints.contains(url)
+                        && status.body().has("clusterUuid")
+                        && !isAdvertised(url, status, cluster)) {
+                    sample(url);
+                }
             } finally {
                 finished();
             }
+        }
+
+        /** Returns whether the URL is the server's own, and no other member's. */
+        private boolean isAdvertised(String url, Response status, Response cluster) {
+            List<String> advertisers = cluster.body().objects("members").stream()
+                    .filter(member -> Survey.urlOf(member).equals(url))
+                    .map(member -> member.text("id"))
+                    .toList();
+            return cluster.body().objects("members").size() > 1
+                    && advertisers.equals(List.of(status.body().text("id")));
+        }
+
+        /** Collects the clusters behind one address, as far as the timeout allows. */
+        private void sample(String url) {
+            TimeLimit limit = new TimeLimit(options.timeout().dividedBy(2));
+            for (int i = 0; i < SAMPLES && !limit.isExpired(); i++) {
+                query.clusterAt(url).ifPresent(uuid -> recordUuid(url, uuid));
+            }
+        }
+
+        private synchronized void recordUuid(String url, String uuid) {
+            uuids.computeIfAbsent(url, first -> new TreeSet<>()).add(uuid);
+        }
+
+        synchronized Map<String, List<String>> uuidsByUrl() {
+            Map<String, List<String>> copy = new TreeMap<>();
+            uuids.forEach((url, seen) -> copy.put(url, List.copyOf(seen)));
+            return copy;
         }
 
         private synchronized void record(String url, Response status, Response cluster) {

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.NettyTransport;
 import io.balsa.client.internal.net.PlaintextPolicy;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +56,36 @@ public final class SingleServerCalls implements AutoCloseable {
     /** Sends a GET request and waits for its response. Throws IllegalArgumentException if the URL is malformed. */
     public HttpTransport.Reply get(String url, String target)
             throws TransportException, TimeoutException, InterruptedException {
+        return get(url, target, null);
+    }
+
+    /** Returns the cluster that responds at the URL. Consecutive calls use a host name's addresses in turn. */
+    public Optional<String> clusterAt(String url) throws InterruptedException {
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        try {
+            get(url, "/v1/limits", new ExpectedCluster() {
+                @Override
+                public String uuid() {
+                    return "";
+                }
+
+                @Override
+                public String check(Endpoint server, String actualUuid, boolean hasLeader) {
+                    seen.complete(actualUuid);
+                    return "rejected, so that the next request uses another address";
+                }
+            });
+        } catch (TransportException | TimeoutException expected) {
+            // Only the header matters.
+        }
+        return Optional.of(seen.getNow(ExpectedCluster.NONE)).filter(uuid -> !uuid.equals(ExpectedCluster.NONE));
+    }
+
+    private HttpTransport.Reply get(String url, String target, @Nullable ExpectedCluster cluster)
+            throws TransportException, TimeoutException, InterruptedException {
         HttpTransport.Exchange exchange = transport.open(
-                Endpoint.parse(url), new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY));
+                Endpoint.parse(url),
+                new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY, cluster));
         exchange.start();
         try {
             return FutureWaits.get(exchange.reply(), timeout.toNanos());

@@ -201,7 +201,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && !"close".equals(finished.request.headers().get("Connection"));
         forget(finished);
         ending = finished;
-        TransportException otherCluster = connections.received(finished.request, response);
+        TransportException otherCluster = connections.received(channel, finished.request, response);
         if (otherCluster != null) {
             close(); // Behind a load balancer, a new connection may reach another server.
             finished.fail(otherCluster);

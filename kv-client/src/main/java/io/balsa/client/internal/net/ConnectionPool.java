@@ -82,12 +82,15 @@ final class ConnectionPool {
      * @return the request's failure if the server does not serve the expected cluster, otherwise null
      */
     @Nullable
-    TransportException received(HttpTransport.Request request, HttpResponse head) {
+    TransportException received(Channel channel, HttpTransport.Request request, HttpResponse head) {
         String actual = head.headers().get(ExpectedCluster.HEADER);
         if (actual != null && request.cluster() != null) {
             String mismatch = request.cluster()
                     .check(connector.endpoint(), actual, head.headers().contains("Raft-Leader"));
             boolean isRejected = head.status().code() == 421;
+            if ((isRejected || mismatch != null) && channel.remoteAddress() instanceof InetSocketAddress server) {
+                connector.addresses().wrongCluster(server.getAddress());
+            }
             // A 503 has no data, and may prove that a write was not applied.
             if (isRejected || (mismatch != null && head.status().code() != 503)) {
                 return new TransportException(

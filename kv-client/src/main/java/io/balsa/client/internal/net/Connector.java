@@ -114,7 +114,7 @@ final class Connector {
         } else if (!known.isEmpty()) {
             search.tryNext(known.iterator());
         } else {
-            search.lookUp(false);
+            search.lookUp(addresses.mustBypassCache());
         }
     }
 

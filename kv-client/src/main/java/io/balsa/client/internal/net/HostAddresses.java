@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers which of a host name's addresses to use. All connections to one endpoint share it. Thread-safe. */
 final class HostAddresses {
-    /** How long the address of the last connection is reused without a new lookup. */
+    /** How long the address of the last connection is reused, and how long the JVM caches a lookup by default. */
     private static final long REUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private List<InetAddress> resolved = List.of();
@@ -18,6 +18,8 @@ final class HostAddresses {
 
     private @Nullable InetAddress current;
     private long connectedAtNanos;
+    private boolean hasSeveral;
+    private long cacheDistrustedUntilNanos = System.nanoTime();
 
     /** Returns the addresses to try before a lookup. */
     synchronized List<InetAddress> reusable() {
@@ -27,6 +29,7 @@ final class HostAddresses {
     /** Records the result of a lookup, and returns the addresses in the order in which to try them. */
     synchronized List<InetAddress> resolved(List<InetAddress> addresses) {
         resolved = addresses;
+        hasSeveral = addresses.size() > 1;
         avoided.retainAll(addresses);
         return lastResolved();
     }
@@ -45,9 +48,20 @@ final class HostAddresses {
 
     /** Prefers the name's other addresses, if it has any, to one that has left a request without a response. */
     synchronized void unresponsive(InetAddress address) {
-        if (resolved.size() > 1) {
+        if (hasSeveral) {
             avoid(address);
         }
+    }
+
+    /** Drops an address at which another cluster has responded, until a new lookup lists it again. */
+    synchronized void wrongCluster(InetAddress address) {
+        avoid(address);
+        resolved = resolved.stream().filter(other -> !other.equals(address)).toList();
+        cacheDistrustedUntilNanos = System.nanoTime() + REUSE_NANOS_MAX;
+    }
+
+    synchronized boolean mustBypassCache() {
+        return System.nanoTime() - cacheDistrustedUntilNanos < 0;
     }
 
     private void avoid(InetAddress address) {
@@ -57,6 +71,6 @@ final class HostAddresses {
     }
 
     synchronized boolean isAvoided(InetAddress address) {
-        return avoided.contains(address);
+        return hasSeveral && avoided.contains(address);
     }
 }

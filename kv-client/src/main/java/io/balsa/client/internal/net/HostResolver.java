@@ -16,6 +16,9 @@ public final class HostResolver {
         InetAddress[] allByName(String host) throws UnknownHostException;
     }
 
+    /** Unlike DNS, the JDK's reader of a custom hosts file can be case-sensitive. */
+    private static final boolean IGNORES_CASE = System.getProperty("jdk.net.hosts.file") == null;
+
     private final Resolver resolver;
     private final ExecutorService threads;
     /** The in-flight lookups, shared between callers so that one unresolvable name cannot occupy all threads. */
@@ -41,7 +44,9 @@ public final class HostResolver {
             return earlier;
         }
         try {
-            String name = bypassCache ? withVariedCase(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime())) : host;
+            String name = bypassCache && IGNORES_CASE
+                    ? withVariedCase(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))
+                    : host;
             threads.execute(() -> {
                 try {
                     List<InetAddress> addresses = List.of(resolver.allByName(name));

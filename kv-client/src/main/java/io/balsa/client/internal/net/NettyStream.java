@@ -145,7 +145,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
                 throw new IOException("the response is not HTTP");
             }
             if (message instanceof HttpResponse begun) {
-                TransportException otherCluster = connections.received(request, begun);
+                TransportException otherCluster = connections.received(context.channel(), request, begun);
                 if (otherCluster != null) {
                     fail(otherCluster);
                     return;

@@ -3,6 +3,7 @@ package io.balsa.client.internal.routing;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.support.OneLine;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ public final class Cluster implements ExpectedCluster {
     public static final String REPLACED = "cluster_replaced";
 
     private final Endpoints endpoints;
+    private final AtomicLong responses = new AtomicLong();
     private volatile String uuid;
     private volatile boolean hasServed;
     private volatile boolean isReplaced;
@@ -29,13 +31,23 @@ public final class Cluster implements ExpectedCluster {
         return uuid;
     }
 
-    /** Returns whether the client has left this cluster. If it returns later, it uses a new instance. */
+    /** Returns whether the client has left this cluster. It never returns. */
     public boolean isReplaced() {
         return isReplaced;
     }
 
     void markReplaced() {
         isReplaced = true;
+    }
+
+    /** Records a response or a watch event, which ends any doubt that the cluster exists. */
+    public void responded() {
+        responses.incrementAndGet();
+        declinedReplacement = null;
+    }
+
+    long responses() {
+        return responses.get();
     }
 
     /** Describes the replacement that the client may not follow, or returns null if there is none. */
@@ -66,16 +78,15 @@ public final class Cluster implements ExpectedCluster {
             learn(actualUuid);
         }
         if (uuid.isEmpty() || uuid.equals(actualUuid)) {
-            declinedReplacement = null;
+            responded();
             if (hasLeader && !hasServed) {
                 hasServed = true;
             }
             return isReplaced ? "the response came from a cluster that was replaced" : null;
         }
-        if (!isReplaced && endpoints.isConfigured(server)) {
-            endpoints.metOtherCluster();
-        }
-        return "the server belongs to cluster " + OneLine.of(actualUuid) + ", not to " + uuid;
+        String reason = !isReplaced && endpoints.isConfigured(server) ? endpoints.metOtherCluster(actualUuid) : "";
+        return "the server belongs to cluster " + OneLine.of(actualUuid)
+                + (reason.isEmpty() ? ", not to " + uuid : ", which this client does not follow: " + reason);
     }
 
     private synchronized void learn(String actualUuid) {

@@ -6,138 +6,228 @@ import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.logging.Logger;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the client's cluster was replaced, after a configured endpoint has named another one. It queries all
- * known servers. The client follows if none of them has its cluster and the configured ones agree on another. Thread-safe.
+ * Decides whether the client's cluster was replaced, after a configured endpoint has named another one. Thread-safe.
+ *
+ * <p>The client follows a cluster with a leader once new lookups and connections have shown nothing else for
+ * {@link #EVIDENCE}. It never follows one that it has left, or has seen working beside its own.
  */
 public final class ClusterSurvey {
-    private static final Duration REQUEST_MAX = Duration.ofSeconds(2);
+    /** Shorter than the default deadline, so that the call that meets a restored cluster can still succeed. */
+    private static final Duration EVIDENCE = Duration.ofSeconds(3);
+
+    /** Time alone is no evidence, because the client may be paused, and a balancer shows one server per connection. */
+    private static final int SIGHTINGS_MIN = 10;
+
+    private static final Duration QUERY_INTERVAL = Duration.ofMillis(100);
+    private static final Duration REQUEST_MAX = Duration.ofMillis(1_500);
     private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
     /** After this time, a survey is assumed to have died of an internal error. */
-    private static final long STALLED_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long STALLED_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** Stands for the UUID of a server that reports none, and so may belong to the client's cluster. */
-    private static final String OLDER_RELEASE = "unknown (an older release)";
+    private static final String BESIDE = "it has seen that cluster beside its own; restart the client to switch";
+
+    /** Gateways pass this request like any call. */
+    private static final HttpTransport.Request STATUS = Operation.getRequest(RequestTarget.path("/v1/status"));
 
     private final Endpoints endpoints;
-    private final HttpTransport anonymous;
+    private final HttpTransport transport;
     private final Scheduler timer;
     private final Runnable onReplaced;
 
     // Guarded by this.
+    /** The reason for each cluster that the client will never follow. */
+    private final Map<String, String> excluded = new HashMap<>();
+
     private long notBeforeNanos;
+    private String doubt = "";
     private String lastWarning = "";
 
     /** Creates a survey that runs {@code onReplaced} after each switch to another cluster. That must not block. */
-    public ClusterSurvey(Endpoints endpoints, HttpTransport anonymous, Scheduler timer, Runnable onReplaced) {
+    public ClusterSurvey(Endpoints endpoints, HttpTransport transport, Scheduler timer, Runnable onReplaced) {
         this.endpoints = endpoints;
-        this.anonymous = anonymous;
+        this.transport = transport;
         this.timer = timer;
         this.onReplaced = onReplaced;
         this.notBeforeNanos = timer.nanoTime();
     }
 
-    /** Starts a survey in the background, unless one is running or has just ended. */
-    public synchronized void startIfDue() {
+    /** Starts a survey in the background if one is due, and returns why the client does not follow that cluster now. */
+    public synchronized String met(String uuid) {
+        String reason = excluded.get(uuid);
+        if (reason != null) {
+            return reason;
+        }
         if (timer.nanoTime() - notBeforeNanos >= 0) {
             notBeforeNanos = timer.nanoTime() + STALLED_NANOS;
-            timer.arm(Duration.ZERO, () -> new Round().start());
+            timer.arm(Duration.ZERO, () -> new Round(uuid).start());
         }
+        return doubt.isEmpty() ? "it is still checking whether its own cluster was replaced" : doubt;
     }
 
-    private synchronized void ended(String warning) {
+    private synchronized void exclude(String uuid, String reason) {
+        excluded.put(uuid, reason);
+    }
+
+    /** Ends a survey. Its warning is logged unless the last one had the same {@code subject}. */
+    private synchronized void ended(String reason, String subject, String warning) {
         notBeforeNanos = timer.nanoTime() + PAUSE_NANOS;
-        if (!warning.isEmpty() && !warning.equals(lastWarning)) {
-            lastWarning = warning;
+        doubt = reason;
+        if (!lastWarning.equals(subject + reason)) {
+            lastWarning = subject + reason;
             Logger.getLogger(BalsaClient.class.getName()).warning(warning);
         }
     }
 
-    /** One query of each server. Its requests expect no particular cluster, and record the one that responds. */
-    private final class Round implements ExpectedCluster {
+    /** Queries every known server repeatedly, to decide about one candidate. */
+    private final class Round {
+        private final String candidate;
         private final Cluster own = endpoints.cluster();
+        private final long ownResponses = own.responses();
+        private final TimeLimit time = new TimeLimit(EVIDENCE, timer::nanoTime);
         private final List<Endpoint> servers = endpoints.all();
-        private final Map<Endpoint, String> uuids = new ConcurrentHashMap<>();
-        private final AtomicInteger pending = new AtomicInteger(servers.size());
 
-        @Override
-        public String uuid() {
-            return "";
-        }
+        // Guarded by this.
+        private final Set<String> seen = new TreeSet<>();
+        private int running = servers.size();
+        private int sightings;
+        private boolean hasOwnLeader;
+        private boolean hasThirdCluster;
 
-        @Override
-        public @Nullable String check(Endpoint server, String actualUuid, boolean hasLeader) {
-            uuids.put(server, actualUuid);
-            return null;
+        Round(String candidate) {
+            this.candidate = candidate;
         }
 
         void start() {
-            HttpTransport.Request request =
-                    Operation.getRequest(RequestTarget.path("/version")).expecting(this);
-            for (Endpoint server : servers) {
-                HttpTransport.Exchange exchange = anonymous.openUrgent(server, request);
-                Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
-                var unused = exchange.reply().whenComplete((reply, failure) -> {
-                    disarm.run();
-                    if (reply != null && reply.status() == 200 && Responses.isJson(reply)) {
-                        uuids.putIfAbsent(server, OLDER_RELEASE);
-                    }
-                    if (pending.decrementAndGet() == 0) {
-                        decide();
-                    }
-                });
-                exchange.start();
+            servers.forEach(server -> new Query(server).send());
+        }
+
+        /** Records a response, and returns whether to query that server again. */
+        private synchronized boolean record(Endpoint server, String uuid, boolean hasLeader) {
+            if (!uuid.equals(ExpectedCluster.NONE)) {
+                seen.add(server + " serves " + OneLine.of(uuid));
             }
+            boolean isOwn = uuid.equals(own.uuid());
+            boolean isOtherWorking = !isOwn && hasLeader && endpoints.isConfigured(server);
+            boolean isSighting = isOtherWorking && uuid.equals(candidate);
+            hasOwnLeader |= isOwn && hasLeader;
+            hasThirdCluster |= isOtherWorking && !isSighting;
+            sightings += isSighting ? 1 : 0;
+            return !hasOwnLeader && (!time.isExpired() || (isSighting && sightings < SIGHTINGS_MIN));
+        }
+
+        private synchronized boolean isLastToEnd() {
+            return --running == 0;
+        }
+
+        /** Returns why the candidate is no replacement, or null if it is one. */
+        private synchronized @Nullable String objection() {
+            if (hasOwnLeader) {
+                return BESIDE;
+            }
+            // The first server to respond may be a leftover of a recovered cluster, which will never have a leader.
+            if (own.hasServed() && own.responses() != ownResponses) {
+                return "a server of its own cluster still responds";
+            }
+            if (hasThirdCluster) {
+                return "the endpoints lead to several other clusters";
+            }
+            return sightings < SIGHTINGS_MIN
+                    ? "that cluster has no leader, or does not let this client read /v1/status"
+                    : null;
+        }
+
+        private synchronized String describe() {
+            return String.join(", ", seen);
         }
 
         private void decide() {
-            uuids.values().removeIf(NONE::equals);
-            List<String> others = uuids.entrySet().stream()
-                    .filter(entry -> endpoints.isConfigured(entry.getKey()))
-                    .map(Map.Entry::getValue)
-                    .filter(uuid -> !mayBeOwn(uuid))
-                    .distinct()
-                    .toList();
-            // The first server to respond may be a leftover of a recovered cluster, which will never have a leader.
-            boolean isStillServed = own.hasServed() && uuids.values().stream().anyMatch(this::mayBeOwn);
-            if (others.isEmpty() || own.isReplaced()) {
-                ended("");
-            } else if (isStillServed || others.size() > 1) {
-                ended("the endpoints belong to different clusters, and this client uses only " + own.uuid() + ": "
-                        + describe());
+            String objection = objection();
+            String replaced = "cluster " + own.uuid() + " was replaced: " + describe();
+            if (objection != null) {
+                ended(
+                        objection,
+                        candidate,
+                        "this client uses only cluster " + own.uuid() + ", and does not follow " + OneLine.of(candidate)
+                                + ", because " + objection + ": " + describe());
             } else if (!endpoints.followsReplacement() && own.hasServed()) {
-                own.declineReplacement("cluster " + own.uuid() + " was replaced: " + describe());
-                ended("");
-            } else {
-                ended("cluster " + own.uuid() + " was replaced: " + describe() + ". This client continues with the new"
-                        + " cluster; its leases and locks are lost, and its watches and caches are reset");
-                endpoints.replaceCluster(others.get(0));
+                own.declineReplacement(replaced);
+                ended("it is configured not to follow a replacement", candidate, replaced);
+            } else if (!own.isReplaced()) {
+                exclude(own.uuid(), "it has left that cluster; restart the client to return");
+                endpoints.replaceCluster(candidate);
+                ended(
+                        "",
+                        candidate,
+                        replaced
+                                + ". This client continues with the new cluster; its leases and locks are lost, and its watches and caches are reset");
                 onReplaced.run();
             }
         }
 
-        private boolean mayBeOwn(String uuid) {
-            return uuid.equals(own.uuid()) || uuid.equals(OLDER_RELEASE);
-        }
+        /** A request that any cluster may serve. */
+        private final class Query implements ExpectedCluster {
+            private final Endpoint server;
+            private volatile @Nullable String actual;
+            private volatile boolean namesLeader;
 
-        private String describe() {
-            return servers.stream()
-                    .filter(uuids::containsKey)
-                    .map(server -> server + " serves " + OneLine.of(uuids.getOrDefault(server, "")))
-                    .collect(Collectors.joining(", "));
+            Query(Endpoint server) {
+                this.server = server;
+            }
+
+            @Override
+            public String uuid() {
+                return "";
+            }
+
+            /** Fails the request at another cluster, so that the next one has a new lookup, address and connection. */
+            @Override
+            public @Nullable String check(Endpoint responder, String actualUuid, boolean hasLeader) {
+                actual = actualUuid;
+                namesLeader = hasLeader && !actualUuid.equals(NONE);
+                return actualUuid.equals(own.uuid()) && hasLeader ? null : "not this client's cluster with a leader";
+            }
+
+            void send() {
+                HttpTransport.Exchange exchange = transport.openUrgent(server, STATUS.expecting(this));
+                Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
+                var unused = exchange.reply().whenComplete((reply, failure) -> {
+                    disarm.run();
+                    // Releases up to 0.4.0 report no UUID, so their servers may belong to the client's cluster.
+                    onResponse(
+                            Objects.requireNonNullElse(actual, LeaderSearch.status(reply) == null ? NONE : own.uuid()));
+                });
+                exchange.start();
+            }
+
+            private void onResponse(String uuid) {
+                if (uuid.equals(own.uuid())) {
+                    own.responded();
+                    if (namesLeader) {
+                        // Unlike a call's late response, this one was requested after the candidate had responded.
+                        exclude(candidate, BESIDE);
+                    }
+                }
+                if (record(server, uuid, namesLeader)) {
+                    timer.arm(QUERY_INTERVAL, new Query(server)::send);
+                } else if (isLastToEnd()) {
+                    decide();
+                }
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ public final class Endpoints {
     private final Map<Endpoint, Long> olderReleaseAtNanos = new ConcurrentHashMap<>();
 
     private volatile Consumer<Endpoint> verifier = endpoint -> {};
-    private volatile Runnable otherClusterListener = () -> {};
+    private volatile UnaryOperator<String> otherClusterListener = uuid -> "";
     private volatile Cluster cluster = new Cluster(this, "");
 
     // Guarded by this.
@@ -85,13 +86,13 @@ public final class Endpoints {
         return known.subList(0, configured).contains(endpoint);
     }
 
-    /** Sets the listener that is called whenever a configured endpoint responds for another cluster. */
-    public void onOtherCluster(Runnable listener) {
+    /** Sets the listener that gets another cluster's UUID from a configured endpoint, and returns why it is not used. */
+    public void onOtherCluster(UnaryOperator<String> listener) {
         otherClusterListener = listener;
     }
 
-    void metOtherCluster() {
-        otherClusterListener.run();
+    String metOtherCluster(String uuid) {
+        return otherClusterListener.apply(uuid);
     }
 
     /** Switches to another cluster, and forgets what was learned about the previous one. */
@@ -133,7 +134,7 @@ public final class Endpoints {
         return learns || known.contains(endpoint);
     }
 
-    boolean followsReplacement() {
+    public boolean followsReplacement() {
         return followsReplacement;
     }
 

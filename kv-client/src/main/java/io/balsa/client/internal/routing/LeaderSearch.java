@@ -123,7 +123,7 @@ public final class LeaderSearch {
         }
     }
 
-    private static @Nullable ServerStatus status(HttpTransport.@Nullable Reply reply) {
+    static @Nullable ServerStatus status(HttpTransport.@Nullable Reply reply) {
         try {
             return reply != null && reply.status() == 200 ? StatusResponses.server(reply) : null;
         } catch (IOException notAStatus) {
