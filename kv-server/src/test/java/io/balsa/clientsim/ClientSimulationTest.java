@@ -1,0 +1,57 @@
+package io.balsa.clientsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.fuzz.RandomInputs;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs seeds of the client's simulation, starting at {@code -Dbalsa.seed}: {@code -Dbalsa.seeds} of them, or as many as
+ * fit in {@code -Dbalsa.minutes}.
+ */
+final class ClientSimulationTest {
+    /** Keeps the servers' data, and so each backup, small. */
+    private static final int SEEDS_PER_CLUSTER = 40;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void clientKeepsItsGuarantees() throws Exception {
+        TimeLimit limit = new TimeLimit(Duration.ofMinutes(Long.getLong("balsa.minutes", 0)));
+        long first = RandomInputs.seed();
+        long end = first + Long.getLong("balsa.seeds", 3);
+
+        run(LongStream.iterate(first, seed -> seed < end || !limit.isExpired(), seed -> seed + 1));
+    }
+
+    private void run(LongStream selected) throws Exception {
+        List<String> failures = new ArrayList<>();
+        Iterator<Long> seeds = selected.iterator();
+        int count = 0;
+        while (seeds.hasNext()) {
+            try (Clusters clusters = new Clusters(directory.resolve("from" + count))) {
+                clusters.startHome();
+                do {
+                    Scenario.run(seeds.next(), clusters).ifPresent(steps -> {
+                        System.out.println(steps);
+                        failures.add(steps);
+                    });
+                } while (++count % SEEDS_PER_CLUSTER != 0 && seeds.hasNext());
+            }
+        }
+        System.out.println("client simulation: " + count + " seeds, " + failures.size() + " failed");
+        assertThat(failures)
+                .withFailMessage(
+                        () -> String.join("\n", failures) + "\nRepeat a seed with -Dbalsa.seed=SEED -Dbalsa.seeds=1")
+                .isEmpty();
+    }
+}

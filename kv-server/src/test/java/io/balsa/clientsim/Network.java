@@ -1,0 +1,211 @@
+package io.balsa.clientsim;
+
+import io.balsa.client.ClientBuilder;
+import io.balsa.client.ClientInternals;
+import io.balsa.process.Ports;
+import io.balsa.testkit.HttpProxy;
+import io.balsa.testkit.LocalNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** Everything between the clients and the servers: addresses, a host name, proxies and their faults. Thread-safe. */
+final class Network implements AutoCloseable {
+    private static final String HOST = "balsa.test";
+    private static final long DNS_CACHE_MILLIS = 30_000;
+
+    /** How the clients reach the servers. Only with {@code DIRECT} can they use the advertised addresses. */
+    enum Route {
+        DIRECT,
+        /** Picks a server for each connection. */
+        BALANCER,
+        /** Picks a server for each request, forwards only {@code /v1/}, and demands a token. */
+        GATEWAY,
+        /** A host name with an address for each server. */
+        NAME
+    }
+
+    /** What can happen to a request. */
+    enum Fault {
+        NONE,
+        LOST_REQUEST,
+        LOST_RESPONSE,
+        LATE_REQUEST,
+        LATE_RESPONSE,
+        REPEATED_REQUEST
+    }
+
+    /** Is told of each response that is passed to a client. */
+    interface Tap {
+        void responded(HttpProxy.Request request, LocalNode server);
+    }
+
+    final Route route;
+    final AtomicInteger requests = new AtomicInteger();
+    final Set<LocalNode> hung = ConcurrentHashMap.newKeySet();
+    /** Hits a third of the requests. */
+    volatile Fault fault = Fault.NONE;
+
+    volatile long latencyMillis;
+    volatile Tap tap = (request, server) -> {};
+
+    private final SimulatedTime time;
+    private final Random random;
+    private final List<HttpProxy> proxies = new ArrayList<>();
+    private final Set<HttpProxy.Link> withheld = ConcurrentHashMap.newKeySet();
+    private final int namePort = Ports.free();
+    private volatile List<LocalNode> servers;
+
+    /** The name points to one of two sets of addresses. The other set leads to these servers. */
+    private volatile List<LocalNode> atFormerAddresses = List.of();
+
+    private volatile int addressSet;
+    private volatile long cachedUntilMillis;
+
+    Network(Route route, Clusters clusters, SimulatedTime time, Random random) throws IOException {
+        this.route = route;
+        this.time = time;
+        this.random = random;
+        this.servers = clusters.home;
+        switch (route) {
+            case DIRECT -> {
+                for (int i : List.of(0, 1, 2)) {
+                    listen(1, clusters.advertised.get(i), () -> to(servers, i));
+                }
+            }
+            case BALANCER -> listen(1, 0, () -> to(servers, random.nextInt(1_000)));
+            case GATEWAY -> listen(1, 0, () -> this::gateway);
+            case NAME -> {
+                for (int i : List.of(0, 1, 2, 3, 4, 5)) {
+                    listen(2 + i, namePort, () -> to(i / 3 == addressSet ? servers : atFormerAddresses, i));
+                }
+            }
+        }
+    }
+
+    private void listen(int host, int port, Supplier<HttpProxy.Handler> handlers) throws IOException {
+        proxies.add(new HttpProxy(new InetSocketAddress(loopback(host), port), handlers));
+    }
+
+    private static InetAddress loopback(int host) throws UnknownHostException {
+        return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
+    }
+
+    /** Returns a builder for a client, whose requests can be recognized by the token. */
+    ClientBuilder client(int number) {
+        List<String> urls = route == Route.NAME
+                ? List.of("http://" + HOST + ":" + namePort)
+                : proxies.stream().map(HttpProxy::url).toList();
+        return ClientInternals.withResolver(time.clock.client(), this::resolve)
+                .endpoints(urls)
+                .connectTimeout(Duration.ofSeconds(1))
+                .token("balsa_" + String.valueOf(number).repeat(43));
+    }
+
+    /** Resolves the name like the JVM, which caches each spelling. */
+    private InetAddress[] resolve(String spelling) throws UnknownHostException {
+        boolean isStale = spelling.equals(HOST) && time.millis() < cachedUntilMillis;
+        int first = 2 + 3 * (isStale ? 1 - addressSet : addressSet);
+        return new InetAddress[] {loopback(first), loopback(first + 1), loopback(first + 2)};
+    }
+
+    /** Puts these servers behind the endpoints, and breaks all connections. */
+    void leadTo(List<LocalNode> next) {
+        servers = next;
+        proxies.forEach(HttpProxy::closeConnections);
+    }
+
+    /** Moves the servers and their name to other addresses, and gives the old ones to {@code heir}. */
+    void move(LocalNode heir) {
+        cachedUntilMillis = time.millis() + DNS_CACHE_MILLIS;
+        addressSet = 1 - addressSet;
+        atFormerAddresses = List.of(heir);
+        leadTo(servers);
+    }
+
+    private void gateway(HttpProxy.Request request, HttpProxy.Link client) throws IOException, InterruptedException {
+        if (!request.target().startsWith("/v1/")) {
+            client.reject(404);
+        } else if (request.header("Authorization").isEmpty()) {
+            client.reject(401);
+        } else {
+            to(servers, random.nextInt(1_000)).handle(request, client);
+        }
+    }
+
+    private HttpProxy.Handler to(List<LocalNode> among, int index) {
+        return (request, client) -> {
+            requests.incrementAndGet();
+            try {
+                if (among.isEmpty()) {
+                    throw new IOException("no server");
+                }
+                pass(request, client, among.get(index % among.size()));
+            } catch (IOException failed) {
+                if (route != Route.GATEWAY || isStream(request)) {
+                    throw failed;
+                }
+                client.reject(502);
+            }
+        };
+    }
+
+    private void pass(HttpProxy.Request request, HttpProxy.Link client, LocalNode server)
+            throws IOException, InterruptedException {
+        Fault drawn = random.nextInt(3) == 0 ? fault : Fault.NONE;
+        if (drawn == Fault.LOST_REQUEST) {
+            throw new IOException("lost");
+        }
+        withhold(request, client, server, drawn == Fault.LATE_REQUEST ? random.nextInt(6_000) : latencyMillis);
+        if (drawn == Fault.REPEATED_REQUEST && !request.method().equals("POST")) {
+            client.send(server.httpPort, request).close();
+        }
+        try (HttpProxy.Response response = client.send(server.httpPort, request)) {
+            if (drawn == Fault.LOST_RESPONSE) {
+                throw new IOException("lost");
+            }
+            withhold(request, client, server, drawn == Fault.LATE_RESPONSE ? random.nextInt(6_000) : 0);
+            tap.responded(request, server);
+            client.relay(response, () -> withhold(request, client, server, 0));
+        }
+    }
+
+    /** Waits for the given time, and then for as long as the server hangs. */
+    private void withhold(HttpProxy.Request request, HttpProxy.Link client, LocalNode server, long millis)
+            throws InterruptedException {
+        for (long pause = millis; pause > 0 || hung.contains(server); pause = 0) {
+            if (!isStream(request)) {
+                withheld.add(client);
+            }
+            time.pause(pause > 0 ? pause : 200);
+        }
+        withheld.remove(client);
+    }
+
+    static boolean isStream(HttpProxy.Request request) {
+        return request.target().startsWith("/v1/watch") || request.target().contains("place=");
+    }
+
+    /** Returns the number of requests that cannot get a response unless time passes. */
+    long withheld() {
+        return withheld.stream().filter(HttpProxy.Link::isOpen).count();
+    }
+
+    int connections() {
+        return proxies.stream().mapToInt(HttpProxy::connections).sum();
+    }
+
+    @Override
+    public void close() {
+        proxies.forEach(HttpProxy::close);
+    }
+}

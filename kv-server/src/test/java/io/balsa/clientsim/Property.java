@@ -1,0 +1,21 @@
+package io.balsa.clientsim;
+
+/** What the simulation checks. */
+enum Property {
+    /** The history is linearizable, and each write took effect as often as its outcome allows. */
+    TRUE_OUTCOMES,
+    /** A client leaves its cluster only for a restored one, and never returns. */
+    STAYS_IN_ITS_CLUSTER,
+    ONE_OPERATION_ONE_CLUSTER,
+    /** No lock, election or semaphore has too many holders, and no party passes a barrier alone. */
+    EXCLUSION,
+    SHORT_OUTAGE_LOSES_NO_LOCK,
+    /** A listener's copy equals its cache, and both equal the store. */
+    COPIES_AGREE,
+    BOUNDED_THREADS,
+    BOUNDED_CONNECTIONS,
+    BOUNDED_REQUESTS,
+    /** After the faults, every operation succeeds. */
+    WORKS_AGAIN,
+    NO_UNEXPECTED_EXCEPTION
+}

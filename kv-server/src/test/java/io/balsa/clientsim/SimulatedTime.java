@@ -1,0 +1,67 @@
+package io.balsa.clientsim;
+
+import io.balsa.client.ManualClock;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The time of the clients and the network. It runs ahead while they are idle, and waits while a server works on a
+ * request, so a slow machine causes few timeouts. Only the scenario's thread advances it.
+ */
+final class SimulatedTime {
+    private static final Duration TICK = Duration.ofMillis(25);
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
+
+    /** How long a tick waits for the servers. */
+    private static final Duration BUSY_MAX = Duration.ofMillis(100);
+
+    final ManualClock clock = new ManualClock();
+    private final BooleanSupplier isBusy;
+
+    SimulatedTime(BooleanSupplier isBusy) {
+        this.isBusy = isBusy;
+    }
+
+    long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    }
+
+    void tick() {
+        TimeLimit wait = new TimeLimit(BUSY_MAX);
+        do {
+            LockSupport.parkNanos(POLL_NANOS);
+        } while (isBusy.getAsBoolean() && !wait.isExpired());
+        clock.advance(TICK);
+    }
+
+    void run(long duration) {
+        long end = millis() + duration;
+        while (millis() < end) {
+            tick();
+        }
+    }
+
+    /** Returns whether the condition became true before both a simulated minute and ten real seconds had passed. */
+    boolean runUntil(BooleanSupplier condition) {
+        long end = millis() + 60_000;
+        TimeLimit real = new TimeLimit(Duration.ofSeconds(10));
+        while (!condition.getAsBoolean()) {
+            if (millis() > end && real.isExpired()) {
+                return false;
+            }
+            tick();
+        }
+        return true;
+    }
+
+    /** Blocks a thread other than the scenario's. */
+    void pause(long duration) throws InterruptedException {
+        CountDownLatch due = new CountDownLatch(1);
+        clock.arm(Duration.ofMillis(duration), due::countDown);
+        due.await();
+    }
+}
