@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.admission.ProxyCredentials;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.Map;
@@ -79,8 +80,9 @@ public final class RequestHead {
         return lastEventId;
     }
 
+    /** Returns the Authorization header, unless it is meant for a proxy. */
     public @Nullable String authorization() {
-        return authorization;
+        return ProxyCredentials.discard(authorization);
     }
 
     public @Nullable String accept() {

@@ -140,6 +140,14 @@ final class EtcdSecurityTest {
     }
 
     @Test
+    void basicCredentialsOfAProxyCountAsNoCredentials() throws IOException {
+        assertThat(anonymous
+                        .with("authorization", "basic YW5uOnNlY3JldA==")
+                        .failure(Methods.STATUS, Methods.STATUS.request()))
+                .isEqualTo(Errors.NO_CREDENTIALS);
+    }
+
+    @Test
     void anonymousClientsCanReadVersionHealthAndMemberListButNotPeerUrls() throws IOException {
         assertThat(anonymous.get("/version").status()).isEqualTo(200);
         for (String probe : List.of("/health", "/livez", "/readyz")) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.balsa.admission.Budgets;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.OverloadException;
+import io.balsa.admission.ProxyCredentials;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.admission.StallTimeouts;
 import io.balsa.etcd.rpc.Call;
@@ -236,7 +237,8 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private Credential presentToken() {
         String token = request.getHeader(TOKEN);
         return connection.credential(
-                token != null ? token : request.getHeader(HttpHeaders.AUTHORIZATION), renewsLeases());
+                token != null ? token : ProxyCredentials.discard(request.getHeader(HttpHeaders.AUTHORIZATION)),
+                renewsLeases());
     }
 
     @Override

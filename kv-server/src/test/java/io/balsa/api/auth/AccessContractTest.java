@@ -161,6 +161,18 @@ class AccessContractTest {
     }
 
     @Test
+    void basicCredentialsOfAProxyCountAsNoCredentials() {
+        String[] basic = {"Authorization", "Basic YW5uOnNlY3JldA=="};
+        Response denied = server.send("GET", "/v1/kv", null, basic);
+        assertThat(denied.status()).isEqualTo(401);
+        assertThat(denied.text())
+                .isEqualTo(as("stranger", "GET", "/v1/kv", null).text());
+
+        as("operator", "PUT", "/v1/access", "{\"enabled\":false}");
+        assertThat(server.send("GET", "/v1/kv", null, basic).status()).isEqualTo(200);
+    }
+
+    @Test
     void denialDoesNotRevealWhetherTheKeyExists() {
         as("app", "PUT", "/v1/kv/app/there", "secret");
         for (String method : List.of("GET", "DELETE")) {
