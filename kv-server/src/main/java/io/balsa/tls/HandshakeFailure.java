@@ -1,8 +1,11 @@
 package io.balsa.tls;
 
+import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +37,20 @@ public final class HandshakeFailure extends IOException {
     /** Returns whether the handshake timed out, which does not reveal whether the remote end supports TLS. */
     public boolean isTimeout() {
         return timedOut;
+    }
+
+    /**
+     * Returns whether the remote end only disconnected, without a TLS error. Health checks reset the connection once
+     * their side of the handshake is complete, which can be before this side is.
+     */
+    static boolean isDisconnect(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root instanceof ClosedChannelException
+                || root instanceof SocketException
+                || root instanceof NativeIoException;
     }
 
     /** Returns a short description of why a TLS connection failed. */

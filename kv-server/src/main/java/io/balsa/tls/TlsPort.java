@@ -123,7 +123,7 @@ public final class TlsPort implements AutoCloseable {
                 if (config.caFile() != null) {
                     attachPeerCertificate(handler, channel);
                 }
-            } else {
+            } else if (!HandshakeFailure.isDisconnect(handshake.cause())) {
                 failed.increment();
                 log.warn(
                         peer.getHostString(),

@@ -15,6 +15,7 @@ import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -29,6 +30,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -195,6 +197,23 @@ final class TlsContractTest {
                         assertServed(new TestAuthority("Another").client(null).getSocketFactory(), port))
                 .isInstanceOf(SSLException.class);
         awaitLine("rejected a connection from 127.0.0.1:", "the peer rejected this server's certificate");
+    }
+
+    @Test
+    void aHealthCheckThatResetsItsConnectionIsNotAFailure() throws IOException {
+        TlsPort tls = tls(false, false);
+        int port = serve(tls);
+        SSLSocketFactory sockets = AUTHORITY.client(null).getSocketFactory();
+        for (int i = 0; i < 20; i++) {
+            try (Socket tcp = new Socket("127.0.0.1", port)) {
+                tcp.setSoLinger(true, 0);
+                ((SSLSocket) sockets.createSocket(tcp, "localhost", port, false)).startHandshake();
+            }
+        }
+        assertServed(sockets, port);
+        assertThat(List.copyOf(logged.list))
+                .noneMatch(line -> line.getFormattedMessage().contains("rejected"));
+        assertThat(tls.failed()).isZero();
     }
 
     @Test
