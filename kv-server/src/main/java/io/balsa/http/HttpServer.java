@@ -19,6 +19,8 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.shareddata.LocalMap;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -126,15 +128,25 @@ public final class HttpServer {
 
     /** Listens on {@code instances} event loops. Completes with the port once all of them are listening. */
     public Future<Integer> start(Vertx vertx, int instances) {
-        SocketAddress address = address(vertx);
-        return vertx.deployVerticle(
-                        () -> new ListenerVerticle(address), new DeploymentOptions().setInstances(instances))
+        return listen(vertx, instances)
                 .map(id -> port)
                 .recover(failure -> Future.failedFuture(new IOException(
                         "cannot listen for clients on " + config.host() + ":" + port + ": "
                                 + SocketFailure.reason(failure)
                                 + "; check that the port is free and that the address belongs to this host",
                         failure)));
+    }
+
+    /** Blocks while it resolves the host, which Vert.x would pass to its own DNS client. */
+    private Future<String> listen(Vertx vertx, int instances) {
+        try {
+            SocketAddress address =
+                    address(vertx, InetAddress.getByName(config.host()).getHostAddress());
+            return vertx.deployVerticle(
+                    () -> new ListenerVerticle(address), new DeploymentOptions().setInstances(instances));
+        } catch (UnknownHostException unknown) {
+            return Future.failedFuture(unknown);
+        }
     }
 
     /** Returns the bound port once {@link #start} has completed. */
@@ -201,12 +213,12 @@ public final class HttpServer {
      * socket. With port 0 (any free port), Vert.x shares the socket among listeners that pass the same ID, so each
      * {@code HttpServer} takes its own ID from a counter.
      */
-    private SocketAddress address(Vertx vertx) {
+    private SocketAddress address(Vertx vertx, String ip) {
         if (config.port() != 0) {
-            return SocketAddress.inetSocketAddress(config.port(), config.host());
+            return SocketAddress.inetSocketAddress(config.port(), ip);
         }
         LocalMap<String, Integer> counters = vertx.sharedData().getLocalMap(HttpServer.class.getName());
-        return SocketAddress.sharedRandomPort(counters.merge("random ports", 1, Integer::sum), config.host());
+        return SocketAddress.sharedRandomPort(counters.merge("random ports", 1, Integer::sum), ip);
     }
 
     /** Schedules the periodic timeout check. Must be called on the event loop of {@code dispatcher}. */

@@ -9,6 +9,7 @@ import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.check.StartupReport;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.transport.PeerResolver;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -57,6 +58,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        PeerResolver.shortenJvmCache();
         Logging.use(options.logFormat());
         if (MemoryLimits.ofThisJvm().allowsBufferPool()) {
             // Netty judges by the heap size alone, and would allocate a new buffer for every large read and write.

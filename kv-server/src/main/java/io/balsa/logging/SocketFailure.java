@@ -1,5 +1,6 @@
 package io.balsa.logging;
 
+import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /** Formats the error message for a socket that cannot be opened. */
@@ -11,6 +12,9 @@ public final class SocketFailure {
 
     /** Returns the cause without any transport-specific prefix, for example {@code Address already in use}. */
     public static String reason(Throwable failure) {
+        if (failure instanceof UnknownHostException) {
+            return "cannot resolve " + failure.getMessage();
+        }
         return CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
     }
 }

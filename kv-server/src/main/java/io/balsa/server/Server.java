@@ -50,7 +50,6 @@ import io.balsa.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
@@ -72,9 +71,6 @@ import org.slf4j.Logger;
  * halts if an invariant is violated or the disk fails, because its state can then no longer be trusted.
  */
 public final class Server implements AutoCloseable {
-    /** Caps the DNS cache TTL. A restarted container has a new IP address, but some resolvers return TTLs of a day. */
-    private static final int DNS_CACHE_SECONDS_MAX = 5;
-
     private static final Logger LOG = ServerLog.LOG;
 
     /** The property for Netty's Flight Recorder events. They are off by default, because they slow down startup. */
@@ -227,7 +223,6 @@ public final class Server implements AutoCloseable {
         Vertx vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(eventLoops)
                 .setPreferNativeTransport(true)
-                .setAddressResolverOptions(new AddressResolverOptions().setCacheMaxTimeToLive(DNS_CACHE_SECONDS_MAX))
                 // The server serves no files through Vert.x, and a killed server would leave the cache in /tmp.
                 .setFileSystemOptions(
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false))

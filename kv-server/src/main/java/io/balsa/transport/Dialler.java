@@ -2,6 +2,7 @@ package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
 import io.balsa.tls.TlsPort;
+import io.netty.util.NetUtil;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dialler {
     private final NetClient client;
+    private final PeerResolver resolver;
     private final Context context;
     private final @Nullable TlsPort tls;
     private final QuietLog log;
@@ -24,8 +26,9 @@ final class Dialler {
     /**
      * @param tls the TLS setup, or null for plain text
      */
-    Dialler(NetClient client, Context context, @Nullable TlsPort tls, QuietLog log) {
+    Dialler(NetClient client, PeerResolver resolver, Context context, @Nullable TlsPort tls, QuietLog log) {
         this.client = client;
+        this.resolver = resolver;
         this.context = context;
         this.tls = tls;
         this.log = log;
@@ -39,10 +42,19 @@ final class Dialler {
      */
     Future<NetSocket> dial(HostAndPort address, boolean skipOptionalTls) {
         TlsPort port = tls;
-        Future<NetSocket> connected = client.connect(address.port(), address.host());
+        Future<NetSocket> connected = connect(address);
         return port == null || (skipOptionalTls && port.isOptional())
                 ? connected
                 : connected.compose(socket -> encrypt(port, socket, address));
+    }
+
+    /** Gives Vert.x only IP addresses, because its DNS client ignores much of the system's configuration. */
+    private Future<NetSocket> connect(HostAndPort address) {
+        String host = address.host();
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
+                ? client.connect(address.port(), host)
+                : Future.fromCompletionStage(resolver.resolve(host), context)
+                        .compose(ip -> client.connect(address.port(), ip));
     }
 
     private Future<NetSocket> encrypt(TlsPort port, NetSocket socket, HostAndPort address) {
@@ -57,7 +69,7 @@ final class Dialler {
                 log.warn(
                         "plain " + address,
                         "connecting to " + address + " in plain text, since TLS failed: " + failure.getMessage());
-                client.connect(address.port(), address.host()).onComplete(encrypted);
+                connect(address).onComplete(encrypted);
             } else {
                 encrypted.fail(failure);
             }

@@ -30,6 +30,7 @@ public final class StallNotices {
     private final String processId;
     private final Map<NodeId, Hello> hellos;
     private final Map<NodeId, PeerConnection> connections;
+    private final PeerResolver resolver;
     private final @Nullable TlsPort tls;
     private final QuietLog log;
     private final Map<NodeId, Notice> received = new ConcurrentHashMap<>();
@@ -39,12 +40,14 @@ public final class StallNotices {
             String processId,
             Map<NodeId, Hello> hellos,
             Map<NodeId, PeerConnection> connections,
+            PeerResolver resolver,
             @Nullable TlsPort tls,
             QuietLog log) {
         this.self = self;
         this.processId = processId;
         this.hellos = hellos;
         this.connections = connections;
+        this.resolver = resolver;
         this.tls = tls;
         this.log = log;
     }
@@ -58,7 +61,7 @@ public final class StallNotices {
         byte[] process = processId.getBytes(StandardCharsets.UTF_8);
         NetClient client =
                 vertx.createNetClient(new NetClientOptions().setConnectTimeout(TcpTransport.CONNECT_TIMEOUT_MILLIS));
-        new Dialler(client, vertx.getOrCreateContext(), tls, log)
+        new Dialler(client, resolver, vertx.getOrCreateContext(), tls, log)
                 .dial(connection.address(), false)
                 .onSuccess(socket -> {
                     socket.exceptionHandler(failure -> {

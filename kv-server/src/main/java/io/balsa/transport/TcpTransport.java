@@ -21,6 +21,8 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -105,18 +107,15 @@ public final class TcpTransport implements Transport {
         this.local = local;
         this.clusterId = new ClusterId(config);
         this.context = vertx.getOrCreateContext();
-        this.server = vertx.createNetServer(new NetServerOptions()
-                .setHost(config.bind().host())
-                .setPort(config.bind().port())
-                .setTcpNoDelay(true)
-                .setTcpKeepAlive(true)
-                .setReuseAddress(true));
+        this.server = vertx.createNetServer(
+                new NetServerOptions().setTcpNoDelay(true).setTcpKeepAlive(true).setReuseAddress(true));
         this.client = vertx.createNetClient(new NetClientOptions()
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true));
-        this.dialler = new Dialler(client, context, tls, log);
-        this.stallNotices = new StallNotices(config.self(), processId, hellos, connections, tls, log);
+        PeerResolver resolver = new PeerResolver();
+        this.dialler = new Dialler(client, resolver, context, tls, log);
+        this.stallNotices = new StallNotices(config.self(), processId, hellos, connections, resolver, tls, log);
         this.outdated = new OutdatedPeers(config);
         this.claims = new IdentityClaims(this::member, this::responder, log);
         this.acceptor = new Acceptor(
@@ -267,20 +266,21 @@ public final class TcpTransport implements Transport {
 
     /**
      * Starts listening and connects to every peer. Completes with the listening port, or fails with an IOException
-     * whose message is suitable for an operator.
+     * whose message is suitable for an operator. Blocks while it resolves the listen address.
      */
     public Future<Integer> start() {
+        String ip;
+        try {
+            ip = InetAddress.getByName(config.bind().host()).getHostAddress();
+        } catch (UnknownHostException unknown) {
+            return Future.failedFuture(cannotListen(unknown));
+        }
         Promise<Integer> started = Promise.promise();
         context.runOnContext(ignored -> server.connectHandler(acceptor::accept)
-                .listen()
+                .listen(config.bind().port(), ip)
                 .onComplete(bound -> {
                     if (bound.failed()) {
-                        Throwable cause = bound.cause();
-                        started.fail(new IOException(
-                                "cannot listen for other servers on " + config.bind() + ": "
-                                        + SocketFailure.reason(cause)
-                                        + "; check that the port is free and the address belongs to this machine",
-                                cause));
+                        started.fail(cannotListen(bound.cause()));
                         return;
                     }
                     listening = true;
@@ -288,6 +288,13 @@ public final class TcpTransport implements Transport {
                     started.complete(server.actualPort());
                 }));
         return started.future();
+    }
+
+    private IOException cannotListen(Throwable cause) {
+        return new IOException(
+                "cannot listen for other servers on " + config.bind() + ": " + SocketFailure.reason(cause)
+                        + "; check that the port is free and the address belongs to this machine",
+                cause);
     }
 
     /** Sends messages without blocking, in order per peer. Drops and counts those that cannot be queued. */

@@ -12,6 +12,8 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,12 +45,23 @@ public final class EtcdServer {
      * {@link IOException}.
      */
     public Future<String> start(Vertx vertx, HostAndPort address, int eventLoops) {
-        return vertx.deployVerticle(
-                        () -> new ListenerVerticle(address), new DeploymentOptions().setInstances(eventLoops))
+        return listen(vertx, address, eventLoops)
                 .recover(failure -> Future.failedFuture(new IOException(
                         "cannot listen for etcd clients on " + address + ": " + SocketFailure.reason(failure)
                                 + "; check that the port is free and that the address belongs to this host",
                         failure)));
+    }
+
+    /** Blocks while it resolves the host, which Vert.x would pass to its own DNS client. */
+    private Future<String> listen(Vertx vertx, HostAndPort address, int eventLoops) {
+        try {
+            String ip = InetAddress.getByName(address.host()).getHostAddress();
+            return vertx.deployVerticle(
+                    () -> new ListenerVerticle(HostAndPort.create(ip, address.port())),
+                    new DeploymentOptions().setInstances(eventLoops));
+        } catch (UnknownHostException unknown) {
+            return Future.failedFuture(unknown);
+        }
     }
 
     /**
