@@ -47,8 +47,8 @@
    (number "--nodes N" "Number of servers" 3 9)
    [nil "--net KIND" "Partition method: proxies, or netns to drop packets (requires root, ip and nft)"
     :default "proxies" :validate [#{"proxies" "netns"} "must be proxies or netns"]]
-   [nil "--via ROUTE" "How the Java client connects: direct, or proxy (through a TCP load balancer)"
-    :default "direct" :validate [#{"direct" "proxy"} "must be direct or proxy"]]
+   [nil "--via ROUTE" "How the Java client connects: direct, proxy (a TCP load balancer), or nginx (with its defaults)"
+    :default "direct" :validate [#{"direct" "proxy" "nginx"} "must be direct, proxy or nginx"]]
    [nil "--etcd PROGRAM" "Run a jetcd workload against this etcd executable instead of Balsa (requires --net netns)"
     :validate [#(.canExecute (io/file %)) "must be the absolute path of an executable"]]
    [nil "--jar FILE" "Run the servers from this jar instead of the current build"
@@ -113,12 +113,13 @@
 (defn run-command!
   "Does what the arguments say; returns the exit code."
   [args]
-  (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)]
+  (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)
+        proxied (tests/proxied (:via options))]
     (cond
       (:help options) (do (println (usage summary)) 0)
       errors (do (run! println errors) 2)
-      (and (= ["test"] arguments) (= "proxy" (:via options)) (not-any? #{(:workload options)} tests/recipes))
-      (do (println (str "--via proxy needs one of these workloads: " (str/join ", " tests/recipes))) 2)
+      (and (= ["test"] arguments) proxied (not-any? #{(:workload options)} proxied))
+      (do (println (str "--via " (:via options) " needs one of these workloads: " (str/join ", " proxied))) 2)
       (and (:etcd options)
            (not (or (= ["test-jetcd"] arguments)
                     (and (= ["test"] arguments) (some #{(:workload options)} etcd/through-jetcd)))))

@@ -70,9 +70,15 @@
    "a backup does not wait for a checkpoint"
    [["server/StoreBackups.java" "return store.requestCheckpoint();" "return Math.min(1, store.requestCheckpoint());"]]})
 
+(def ^:private nginx-control
+  "Needs no patch: the register workload sends PUT requests without idempotency keys, as the Java client of 0.5.0 does. Slow
+  links keep more of them in flight when a server is killed."
+  ["nginx repeats an unprotected PUT" "register" [:kill :slow]
+   {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
+
 (def controls
   "Each as [bug workload nemesis options]."
-  (vec (concat server-controls client-bugs/controls etcd/controls)))
+  (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control])))
 
 (defn- planted
   "All planted bugs, by name, with their patches as [file snippet replacement]."
@@ -145,7 +151,7 @@
       (let [test (tests/prepare (merge opts
                                        {:workload workload, :nemesis nemesis, :time-limit test-max-s, :more-time 0}
                                        more))
-            classes (compile! bug test)
+            classes (when-not (:unpatched? more) (compile! bug test))
             results (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))
             found? (caught? more results)]
         (if (or found? (<= search-max-s (passed-s)))
@@ -157,8 +163,8 @@
 
 (defn- runs-here?
   "Whether this machine can run a control; prints why not."
-  [opts [bug _ nemesis]]
-  (let [obstacle (obstacles/obstacle (assoc opts :nemesis nemesis))]
+  [opts [bug _ nemesis more]]
+  (let [obstacle (obstacles/obstacle (assoc (merge opts more) :nemesis nemesis))]
     (when obstacle
       (println (str "SKIPPED: " bug ": " obstacle)))
     (not obstacle)))

@@ -21,6 +21,7 @@
             [jepsen.balsa.nemesis.members]
             [jepsen.balsa.nemesis.snapshot]
             [jepsen.balsa.net.namespaces :as namespaces]
+            [jepsen.balsa.net.nginx :as nginx]
             [jepsen.balsa.net.proxies :as proxies]
             [jepsen.balsa.perf :as perf]
             [jepsen.balsa.progress :as progress]
@@ -210,7 +211,8 @@
         (flushes/reset-delay! test node)
         (crashes/monitor! test node (db/process test node))
         (db/start! test node))
-      (let [cut-short (with-clients test #(run-all! test %))
+      (let [run (fn [test] (with-clients test #(run-all! test %)))
+            cut-short (if (= "nginx" (:via test)) (nginx/with-nginx test run) (run test))
             _ (crashes/record! test)
             history @(:history test)
             test (assoc test :cut-short cut-short)]

@@ -53,7 +53,7 @@
                            "--cluster-id" "jepsen"
                            "--log-map-gb" "2"
                            "--state-map-gb" "2"]
-                          (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
+                          (when (#{"proxy" "nginx"} via) ["--advertise-http" (unreachable-url! (str host ":" http))])
                           frequent-compaction
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           (authentication! test node)

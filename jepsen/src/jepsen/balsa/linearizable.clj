@@ -59,7 +59,8 @@
   "The calls as the checker has them, and the :ids of each call there: what began before something else ended was beside it."
   [calls]
   (let [millis (volatile! 0)
-        judged (History. (reify LongSupplier (getAsLong [_] @millis)))
+        clock (reify LongSupplier (getAsLong [_] @millis))
+        judged (if (some :key-revision? calls) (History/withKeyRevisionsOnly clock) (History. clock))
         events (sort (mapcat (fn [i {:keys [start end]}] [[start 0 i] [end 1 i]]) (range) calls))
         ids (int-array (count calls))]
     (doseq [[time ends i] events

@@ -24,11 +24,14 @@
 
 (defn obstacle
   "Why a test with this network and these faults cannot run here; nil when it can."
-  [{:keys [etcd flush-delay net nemesis]}]
+  [{:keys [etcd flush-delay net nemesis via]}]
   (let [fault? (set nemesis)]
     (cond
       (and (= "netns" net) (not (and (root?) (commands? "ip" "nft"))))
       "network namespaces need root, ip and nft (Debian: iproute2, nftables)"
+
+      (and (= "nginx" via) (not (commands? "nginx")))
+      "--via nginx needs nginx on the PATH (Debian: nginx)"
 
       (and etcd (not= "netns" net))
       "etcd needs --net netns, because its members must all use the same peer addresses"

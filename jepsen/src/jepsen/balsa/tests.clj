@@ -6,6 +6,7 @@
             [jepsen.balsa.append :as append]
             [jepsen.balsa.bank :as bank]
             [jepsen.balsa.batch :as batch]
+            [jepsen.balsa.client-register :as client-register]
             [jepsen.balsa.core :as core]
             [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.expiry :as expiry]
@@ -40,6 +41,7 @@
     "cache" cache/workload
     "client-election" (partial client-lock/workload :election)
     "client-lock" (partial client-lock/workload :lock)
+    "client-register" client-register/workload
     "election" lock/election
     "history" past/workload
     "idempotency" idempotency/workload
@@ -91,6 +93,7 @@
          ["semaphore" [:pause :partition]]
          ["read-write-lock" [:pause :partition]]
          ["client-election" [:kill :partition]]
+         ["client-register" [:kill :partition]]
          ["cache" [:kill :partition] {:via "proxy"}]
          ["jetcd-election" [:partition]]
          ["jetcd-watch" [:quorum]]]))
@@ -101,8 +104,12 @@
     [workload nemesis]))
 
 (def recipes
-  "The workloads that use the Java client."
+  "The workloads that use the Java client's recipes."
   ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
+
+(def proxied
+  "The workloads that can run behind each proxy of --via."
+  {"proxy" recipes, "nginx" (conj recipes "client-register")})
 
 (def recipe-matrix
   "What test-recipes runs."
@@ -121,7 +128,7 @@
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))
-        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy"} [via])
+        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy" "nginx"} [via])
                                        (when (:etcd opts) ["reference"])))
         time (.format (LocalDateTime/now) (DateTimeFormatter/ofPattern "yyyyMMdd'T'HHmmss.SSS"))]
     (merge opts

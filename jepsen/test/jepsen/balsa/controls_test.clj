@@ -6,14 +6,15 @@
             [jepsen.balsa.tests :as tests]))
 
 (deftest controls-are-whole
-  (doseq [[bug workload nemesis] controls/controls]
+  (doseq [[bug workload nemesis options] controls/controls]
     (testing bug
-      (is (seq (controls/patches bug)))
+      (is (or (:unpatched? options) (seq (controls/patches bug))))
       (is (tests/workloads workload))
       (is (every? nemesis/faults nemesis)))))
 
 (deftest every-patch-still-applies
-  (doseq [[bug] controls/controls
+  (doseq [[bug _ _ options] controls/controls
+          :when (not (:unpatched? options))
           :let [directory (str "target/patched/" (random-uuid))]
           patch (controls/patches bug)]
     (is (string? (#'controls/patch! directory patch)) bug)))

@@ -5,15 +5,16 @@
             [jepsen.balsa.program :as program]))
 
 (defn open!
-  "Starts the application with one endpoint: the node, or a balancer for all nodes. At the first node its reads are stale by
-  default, which must make no difference to a recipe."
-  [{:keys [nodes via] :as test} node main settings]
+  "Starts the application with one endpoint: the node, nginx, or a balancer for all nodes. At the first node its reads are
+  stale by default, which must make no difference to a recipe."
+  [{:keys [nginx-url nodes via] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))
+        proxy-url (:url balancer nginx-url)
         settings (assoc settings
-                        :url (:url balancer (db/url test node))
+                        :url (or proxy-url (db/url test node))
                         :consistency (if (= node (first nodes)) "STALE" "LINEARIZABLE"))
-        start! #(program/start! test (when-not balancer node) main (pr-str settings))]
+        start! #(program/start! test (when-not proxy-url node) main (pr-str settings))]
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
 
 (defn program!

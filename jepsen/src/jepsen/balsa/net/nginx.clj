@@ -1,0 +1,47 @@
+(ns jepsen.balsa.net.nginx
+  "nginx with its default settings, between all clients and the servers. If a server dies before it responds to a PUT or
+  DELETE, nginx sends the request to the next one."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [jepsen.balsa.db :as db])
+  (:import (io.balsa.process Ports)
+           (java.net URI)))
+
+(defn- configuration
+  "Returns a configuration for a single process that writes only below its prefix."
+  [{:keys [nodes nginx-directives] :as test} port]
+  (str "daemon off; master_process off; pid pid; events {}\n"
+       "http {\n"
+       (str/join (for [kind ["client_body" "proxy" "fastcgi" "uwsgi" "scgi"]] (str "  " kind "_temp_path temp;\n")))
+       "  log_format attempts '$msec $request -> $upstream_status -> $status';\n"
+       "  access_log access.log attempts;\n"
+       "  upstream balsa {\n"
+       (str/join (for [node nodes] (str "    server " (.getAuthority (URI/create (db/url test node))) ";\n")))
+       "  }\n"
+       "  server { listen 127.0.0.1:" port "; location / { proxy_pass http://balsa; " nginx-directives "} }\n"
+       "}\n"))
+
+(defn- await-start
+  "Waits for the PID file, which nginx writes once it listens."
+  [^Process process prefix]
+  (while (not (.exists (io/file prefix "pid")))
+    (when-not (.isAlive process)
+      (throw (ex-info (str "nginx did not start: " (slurp (io/file prefix "error.log"))) {})))
+    (Thread/sleep 20)))
+
+(defn with-nginx
+  "Returns (f test), which runs while nginx serves the test's :nginx-url. Its logs stay in the run's directory."
+  [{:keys [dir] :as test} f]
+  (let [prefix (io/file dir "nginx")
+        port (Ports/free)
+        file (doto (io/file prefix "nginx.conf") io/make-parents (spit (configuration test port)))
+        ^java.util.List command ["nginx" "-p" (str prefix) "-e" "error.log" "-c" (str file)]
+        process (.start (.inheritIO (ProcessBuilder. command)))
+        hook (Thread. #(.destroyForcibly process))]
+    (.addShutdownHook (Runtime/getRuntime) hook)
+    (try
+      (await-start process prefix)
+      (f (assoc test :nginx-url (str "http://127.0.0.1:" port)))
+      (finally
+        (.waitFor (.destroyForcibly process))
+        (.removeShutdownHook (Runtime/getRuntime) hook)))))
