@@ -15,6 +15,7 @@ import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -205,7 +206,7 @@ final class TlsContractTest {
         int port = serve(tls);
         SSLSocketFactory sockets = AUTHORITY.client(null).getSocketFactory();
         for (int i = 0; i < 20; i++) {
-            try (Socket tcp = new Socket("127.0.0.1", port)) {
+            try (Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 tcp.setSoLinger(true, 0);
                 ((SSLSocket) sockets.createSocket(tcp, "localhost", port, false)).startHandshake();
             }

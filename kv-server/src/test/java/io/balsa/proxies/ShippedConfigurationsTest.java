@@ -79,7 +79,7 @@ final class ShippedConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("shipped")
-    void largeWritesBrowserPostsAndWatchEventsPass(Setup setup) throws Exception {
+    void largeRequestsBrowserPostsAndWatchEventsPass(Setup setup) throws Exception {
         LocalNode node = soleVoter();
         String proxy = proxy(setup, Collections.nCopies(3, node.http));
         String path = "/v1/kv/a%2F%2F" + "%FF".repeat(4093);
@@ -87,6 +87,10 @@ final class ShippedConfigurationsTest {
         assertThat(status("PUT", proxy + path, value)).isEqualTo(201);
         assertThat(send(request("GET", node.url + path + "?raw", "")).join().body())
                 .hasSameSizeAs(value);
+        String range = "/v1/kv?start=" + "%FE".repeat(4096) + "&end=" + "%FF".repeat(4096);
+        assertThat(status("GET", proxy + range, "")).isEqualTo(200);
+        String batch = "{\"operations\":[{\"op\":\"put\",\"key\":\"k\",\"value\":\"" + value + "\"}]}";
+        assertThat(status("POST", proxy + "/v1/batch", batch)).isEqualTo(200);
 
         HttpRequest watch =
                 request("GET", proxy + "/v1/watch?prefix=watched/", "").build();

@@ -121,7 +121,7 @@ final class UnusualNamesTest {
                 assertThat(direct.lock(name).tryAcquire()).isEmpty();
                 proxied.put("fenced", "1", CallOption.fence(held));
             }
-            try (Held held = direct.lock(name).tryAcquire().orElseThrow()) {
+            try (Held held = direct.lock(name).acquire(WAIT_MAX)) {
                 assertThat(proxied.lock(name).tryAcquire()).isEmpty();
                 assertThat(proxied.lock(name).holder().map(Holder::fence)).contains(held.fence());
             }
