@@ -1630,6 +1630,10 @@ paths:
             Enables long polling and sets the maximum wait, such as `500ms` or `30s`. The limit is 60s. Cannot be combined with
             `initial`.
           schema: {type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
+        - name: Watch-Heartbeat
+          in: header
+          description: With `true`, a stream has a `heartbeat` event at its start and after 1.5 seconds of silence, so that a client can detect a hung server.
+          schema: {type: string, enum: ['true', 'false']}
         - name: Last-Event-ID
           in: header
           description: The last event ID that the client received. The watch resumes after that event.
@@ -3287,7 +3291,7 @@ components:
       type: object
       required: [type]
       properties:
-        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader]}
+        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader, heartbeat]}
         revision: {$ref: '#/components/schemas/Revision'}
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
@@ -3332,6 +3336,10 @@ components:
             required: [type]
             propertyNames: {enum: [type]}
             properties: {type: {const: no-leader}}
+          - title: The server is running; sent only with Watch-Heartbeat
+            required: [type]
+            propertyNames: {enum: [type]}
+            properties: {type: {const: heartbeat}}
     PreviousInEvent:
       description: |
         The key before this change, or null if it did not exist. Sent with `?previous`, except for the initial state, for

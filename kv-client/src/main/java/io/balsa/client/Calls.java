@@ -160,6 +160,7 @@ final class Calls implements AutoCloseable {
         this.supervisor = new Supervisor(clock, threads);
         this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor, watchIdleTimeout);
         this.leases = new Leases(this, clock, threads, observers, supervisor);
+        endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(new ClusterSurvey(endpoints, transport, clock, this::clusterReplaced)::met);
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {

@@ -520,7 +520,7 @@ final class Invocation<T> {
         Outcome outcome = Outcome.of(reply);
         if (outcome instanceof Outcome.Done done) {
             if (!operation.reads() && reply.leaderUrl().isEmpty()) {
-                endpoints.setLeader(endpoint);
+                endpoints.leaderReportedBy(endpoint, endpoint);
             }
             succeed(endpoint, done.reply());
         } else if (outcome instanceof Outcome.Redirect elsewhere) {
@@ -589,7 +589,7 @@ final class Invocation<T> {
             boolean isUseless = triedThisRound.contains(leader) || !endpoints.isWorthTrying(leader);
             follow = ++redirectsInARow <= REDIRECTS_IN_A_ROW_MAX && !isUseless;
             if (follow) {
-                endpoints.setLeader(leader);
+                endpoints.leaderReportedBy(endpoint, leader);
             } else {
                 endpoints.forgetLeader();
                 if (isUseless) {
@@ -640,7 +640,7 @@ final class Invocation<T> {
                 endpoints.failed(endpoint);
             }
             if (refused.leader() != null && !refused.leader().equals(endpoint)) {
-                endpoints.setLeader(refused.leader());
+                endpoints.leaderReportedBy(endpoint, refused.leader());
             }
         }
         if (refused.retryable()) {

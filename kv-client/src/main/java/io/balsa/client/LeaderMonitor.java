@@ -26,6 +26,9 @@ final class LeaderMonitor {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
 
+    /** The pause after a search has found another leader, while writes still wait for the unresponsive one. */
+    private static final Duration SEARCH_PAUSE = Duration.ofMillis(250);
+
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
@@ -36,7 +39,7 @@ final class LeaderMonitor {
     private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
     private volatile long armedAtNanos;
-    /** The unresponsive servers for which a leader search is running. */
+    /** The unresponsive servers for which a leader search is running, or has just ended. */
     private final Set<Endpoint> searchingFor = ConcurrentHashMap.newKeySet();
 
     /** Creates a monitor that observes {@code inFlight}, a set that the caller keeps up to date. */
@@ -98,8 +101,12 @@ final class LeaderMonitor {
         try {
             long graceEndNanos = timer.nanoTime() + gracePeriod(unresponsive).toNanos();
             var unused = search.find().thenAccept(found -> {
-                searchingFor.remove(unresponsive);
                 Endpoint leader = found.server();
+                if (unresponsive.equals(leader) || !found.leads()) {
+                    searchingFor.remove(unresponsive);
+                } else {
+                    timer.arm(SEARCH_PAUSE, () -> searchingFor.remove(unresponsive));
+                }
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
                     moveFrom(unresponsive, leader, found, graceEndNanos);
                 } else if (leader != null
@@ -132,6 +139,7 @@ final class LeaderMonitor {
     private void redirect(Endpoint unresponsive, Endpoint leader) {
         endpoints.failed(unresponsive);
         endpoints.setLeader(leader);
+        endpoints.leaveIfBehind(unresponsive);
         // Fail over the unsent calls first. Aborting a sent request triggers the next batch, which would otherwise send
         // them to the unresponsive server.
         inFlight.forEach(call -> call.failOverUnsent(endpoints, unresponsive, leader));
@@ -139,7 +147,7 @@ final class LeaderMonitor {
     }
 
     private void moveFrom(Endpoint unresponsive, Endpoint leader, LeaderSearch.Found found, long graceEndNanos) {
-        boolean led = unresponsive.equals(endpoints.leader());
+        boolean led = endpoints.wasLeader(unresponsive);
         redirect(unresponsive, leader);
         // A server that has transferred leadership is running, and will report the outcome of its writes.
         if (led && !found.isTransfer()) {

@@ -89,7 +89,7 @@ final class WatchCursor {
                 buffered.clear();
             }
             case NO_LEADER -> throw new IOException("the server has no leader");
-            case OTHER -> {}
+            case HEARTBEAT, OTHER -> {}
         }
     }
 

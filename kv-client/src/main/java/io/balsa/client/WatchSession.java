@@ -14,6 +14,7 @@ import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
+import io.balsa.client.internal.support.TimeLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one watch, and reconnects it to another server after a failure. One step, which connects or processes a read,
- * runs at a time and starts the next. Only {@link #close} and {@link #leaveReplacedCluster} are called concurrently.
+ * runs at a time and starts the next. Only the methods that close its connection are called concurrently.
  * After an internal error, {@link #recover} reconnects.
  */
 final class WatchSession implements Watch {
@@ -37,6 +38,9 @@ final class WatchSession implements Watch {
      * immediately would cause a tight reconnect loop.
      */
     private static final long STABLE_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The silence after which a server counts as hung: three of its heartbeats. Releases up to 0.5.0 send none. */
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(4_500);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -91,12 +95,14 @@ final class WatchSession implements Watch {
     private boolean hasTriedNewToken;
 
     // State of the current connection.
-    private @Nullable Endpoint currentEndpoint;
+    private volatile @Nullable Endpoint currentEndpoint;
     private long connectedAtNanos;
     /** In real time, as the token's source measures it. */
     private long tokenReadAtNanos;
 
     private boolean hasReceivedEvent;
+    private boolean hasHeartbeats;
+    private long lastEventAtNanos;
     private LineSplitter lines = new LineSplitter();
     private final ByteArrayOutputStream errorBody = new ByteArrayOutputStream();
     private volatile HttpTransport.@Nullable Stream stream;
@@ -145,6 +151,14 @@ final class WatchSession implements Watch {
         }
     }
 
+    /** Reconnects if the watch uses this server. Thread-safe. */
+    void leave(Endpoint server) {
+        HttpTransport.Stream open = stream;
+        if (open != null && server.equals(currentEndpoint)) {
+            open.close();
+        }
+    }
+
     private synchronized void followReplacement() {
         leaveReplacedCluster();
         cluster = watches.endpoints.cluster();
@@ -178,6 +192,8 @@ final class WatchSession implements Watch {
         connectedAtNanos = watches.timer.nanoTime();
         tokenReadAtNanos = System.nanoTime();
         hasReceivedEvent = false;
+        hasHeartbeats = false;
+        lastEventAtNanos = connectedAtNanos;
         lines = new LineSplitter();
         errorBody.reset();
         if (hasStartingPoint && cursor.hasNoPosition()) {
@@ -194,9 +210,9 @@ final class WatchSession implements Watch {
             from.close();
             return;
         }
-        Duration timeout = hasReceivedEvent || watches.idleTimeout.compareTo(FIRST_EVENT_TIMEOUT) < 0
+        Duration timeout = hasReceivedEvent && !hasHeartbeats
                 ? watches.idleTimeout
-                : FIRST_EVENT_TIMEOUT;
+                : TimeLimit.min(watches.idleTimeout, HEARTBEAT_TIMEOUT);
         CompletableFuture<HttpTransport.Part> read = from.read(timeout, watches.timer);
         var unused = read.whenCompleteAsync(
                 steps.after(read, timeout, (part, failure) -> onRead(from, part, failure)), watches.threads);
@@ -211,7 +227,9 @@ final class WatchSession implements Watch {
             if (part.status() == 200) {
                 cluster.responded();
                 lines.add(part.bytes(), this::event);
+                long before = watches.timer.nanoTime();
                 cursor.deliverListing();
+                lastEventAtNanos += watches.timer.nanoTime() - before; // A slow listener is not the server's fault.
             } else {
                 refused(part);
             }
@@ -246,6 +264,10 @@ final class WatchSession implements Watch {
 
     private void event(byte[] line) throws IOException {
         WatchEvent event = WatchEvent.read(line);
+        if (event.type() == WatchEvent.Type.HEARTBEAT) {
+            heartbeat();
+            return;
+        }
         if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
             hasStartingPoint = true;
 
@@ -258,6 +280,7 @@ final class WatchSession implements Watch {
             cluster.markServed();
         }
         cursor.accept(event);
+        lastEventAtNanos = watches.timer.nanoTime();
         hasReceivedEvent = true;
         hasReceivedEventThisRound = true;
         isDisconnected = false;
@@ -269,6 +292,15 @@ final class WatchSession implements Watch {
                 && watches.endpoints.avoid(currentEndpoint)) {
             nextMoveNanos = watches.timer.nanoTime() + MOVE_NANOS_MIN;
             throw new IOException("the server is slow");
+        }
+    }
+
+    /** Notes that the server is running, which does not show that the watch advances. */
+    private void heartbeat() throws IOException {
+        hasHeartbeats = true;
+        Duration timeout = hasReceivedEvent ? watches.idleTimeout : FIRST_EVENT_TIMEOUT;
+        if (watches.timer.nanoTime() - lastEventAtNanos > timeout.toNanos()) {
+            throw new IOException("no event received for " + timeout.toSeconds() + " s");
         }
     }
 

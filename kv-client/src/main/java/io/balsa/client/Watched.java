@@ -145,7 +145,10 @@ public final class Watched {
                 .flag("initial", initial)
                 .flag("previous", previous);
         return new HttpTransport.Request(
-                "GET", target.toString(), Map.of("Accept", "application/x-ndjson"), HttpTransport.Request.NO_BODY);
+                "GET",
+                target.toString(),
+                Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"),
+                HttpTransport.Request.NO_BODY);
     }
 
     /** {@return a human-readable description, whose format may change} */

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
@@ -122,6 +123,11 @@ final class Watches implements AutoCloseable {
 
     void clusterReplaced() {
         open.forEach(WatchSession::leaveReplacedCluster);
+    }
+
+    /** Moves the watches of a server to another one. */
+    void leave(Endpoint server) {
+        open.forEach(session -> session.leave(server));
     }
 
     void unregister(WatchSession session) {

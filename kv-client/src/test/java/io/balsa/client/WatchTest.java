@@ -107,6 +107,23 @@ final class WatchTest {
     }
 
     @Test
+    void watchLeavesAServerWithinFiveSecondsOfItsLastHeartbeat() throws Exception {
+        FakeStream.Script hangs =
+                (target, out) -> out.raw("{\"type\":\"heartbeat\"}\n{\"type\":\"progress\",\"revision\":57}\n")
+                        .hang();
+        List<FakeStream> servers = List.of(server(hangs), server(hangs));
+        ManualClock clock = new ManualClock();
+        opened(clock.client(servers.get(0).url(), servers.get(1).url()).build()).watch(Watched.prefix(""), heard);
+        heard.expect("progress 57");
+        Await.until(() -> !clock.delays().isEmpty());
+
+        clock.advance(Duration.ofMillis(4_900));
+
+        heard.expect("progress 57");
+        assertThat(servers).allMatch(server -> server.requests().size() == 1);
+    }
+
+    @Test
     void watchReconnectsWhenTheServerStopsSending() throws Exception {
         FakeStream silent = server((target, out) -> {
             if (count.getAndIncrement() == 0) {

@@ -24,6 +24,7 @@ public final class RequestHead {
     private boolean expectsContinue;
     private boolean partial;
     private boolean forward;
+    private boolean wantsHeartbeats;
     private boolean chunked;
     private long contentLength = -1;
     private int hosts;
@@ -119,6 +120,11 @@ public final class RequestHead {
         return forward;
     }
 
+    /** Returns whether {@code Watch-Heartbeat} is set. */
+    public boolean wantsHeartbeats() {
+        return wantsHeartbeats;
+    }
+
     /** Returns whether the request has a {@code Content-Range} header. */
     public boolean isPartial() {
         return partial;
@@ -181,6 +187,8 @@ public final class RequestHead {
                         throw bad("duplicate Idempotency-Key header");
                     }
                     idempotencyKey = value;
+                } else if (name.equalsIgnoreCase("Watch-Heartbeat")) {
+                    wantsHeartbeats = value.equalsIgnoreCase("true");
                 }
             }
             case 17 -> {

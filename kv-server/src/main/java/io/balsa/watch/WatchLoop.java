@@ -337,6 +337,7 @@ public final class WatchLoop {
                 all.set(kept++, watch);
                 lagging += watch.phase == Watch.Phase.LIVE ? 0 : 1;
                 progressNotifier.notifyIfDue(watch, nowMillis);
+                watch.watcher.tick(nowMillis);
             }
         }
         all.subList(kept, all.size()).clear();

@@ -48,6 +48,9 @@ public interface Watcher {
     /** Reports that the watch's time limit has expired. Repeated until the watch is closed. */
     default void timedOut() {}
 
+    /** Is called every {@link WatchLoop#TICK_MILLIS}, or later on a busy server. */
+    default void tick(long nowMillis) {}
+
     /** Returns whether to report progress now, although it is not due. */
     default boolean wantsProgress() {
         return false;

@@ -74,6 +74,11 @@ final class WatchEventEncoder {
         return end("no-leader", asEvent, -1);
     }
 
+    ByteBuffer heartbeat(boolean asEvent) {
+        begin("heartbeat");
+        return end("heartbeat", asEvent, -1);
+    }
+
     private void begin(String type) {
         json.clear().beginObject();
         json.field("type", type);

@@ -131,6 +131,7 @@ public final class WatchService implements Service {
                 encoder,
                 asEvents,
                 previous,
+                exchange.head().wantsHeartbeats(),
                 responses::isSlowFollower,
                 () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null),
                 open);

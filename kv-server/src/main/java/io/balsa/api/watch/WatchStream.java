@@ -16,26 +16,33 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     /** Makes a browser reconnect after 1 s instead of its default of 3 s or more. */
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
 
+    private static final long HEARTBEAT_MILLIS = 1_500;
+
     private final WatchEventEncoder encoder;
     private final boolean asEvents;
     private final boolean previous;
+    private final boolean hasHeartbeats;
     private final Runnable auditDenial;
     private final BooleanSupplier isServerSlow;
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
     private boolean hasReportedSlow;
+    private boolean hasWrittenSinceTick;
+    private long silentSinceMillis;
 
     /** Creates the watch with {@code open}, which behaves like {@link WatchLoop#watch}. */
     WatchStream(
             WatchEventEncoder encoder,
             boolean asEvents,
             boolean previous,
+            boolean hasHeartbeats,
             BooleanSupplier isServerSlow,
             Runnable auditDenial,
             Function<Watcher, @Nullable Watch> open) {
         this.encoder = encoder;
         this.asEvents = asEvents;
         this.previous = previous;
+        this.hasHeartbeats = hasHeartbeats;
         this.auditDenial = auditDenial;
         this.isServerSlow = isServerSlow;
         this.watch = open.apply(this);
@@ -59,7 +66,19 @@ final class WatchStream implements ResponseStream.Source, Watcher {
         if (asEvents) {
             responseStream.write(ByteBuffer.wrap(RETRY));
         }
+        if (hasHeartbeats) {
+            write(encoder.heartbeat(asEvents)); // Tells the client that it can expect them.
+        }
         watch.start(-1);
+    }
+
+    @Override
+    public void tick(long nowMillis) {
+        if (hasHeartbeats && !hasWrittenSinceTick && nowMillis - silentSinceMillis >= HEARTBEAT_MILLIS && isReady()) {
+            write(encoder.heartbeat(asEvents));
+        }
+        silentSinceMillis = hasWrittenSinceTick ? nowMillis : silentSinceMillis;
+        hasWrittenSinceTick = false;
     }
 
     @Override
@@ -86,6 +105,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     private void write(ByteBuffer event) {
         if (stream != null) {
             stream.write(event);
+            hasWrittenSinceTick = true;
         }
     }
 

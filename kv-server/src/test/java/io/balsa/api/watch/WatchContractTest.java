@@ -59,6 +59,16 @@ class WatchContractTest {
     }
 
     @Test
+    void idleWatchGetsHeartbeatsOnRequest() {
+        try (EventReader events = new EventReader(server, "/v1/watch?key=idle", "Watch-Heartbeat", "true")) {
+            assertThat(events.next(3))
+                    .map(event -> event.split(" ", -1)[0])
+                    .startsWith("heartbeat")
+                    .containsOnlyOnce("progress");
+        }
+    }
+
+    @Test
     void jsonLinesFormatDeliversTheSameEventsAsSse() {
         long revision = put("line", "x");
         try (EventReader events = new EventReader(server, "/v1/watch?key=line&from=" + revision, "Accept", LINES)) {

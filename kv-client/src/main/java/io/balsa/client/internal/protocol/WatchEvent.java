@@ -25,6 +25,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         PROGRESS,
         COMPACTED,
         NO_LEADER,
+        HEARTBEAT,
         /** An event type that this client does not know, which is ignored. */
         OTHER
     }
@@ -47,6 +48,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
                 new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false, members.slow);
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
             case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
+            case "heartbeat" -> new WatchEvent(Type.HEARTBEAT, 0, null, false);
             case "" -> throw new IOException("a watch event has no type");
             default -> new WatchEvent(Type.OTHER, 0, null, false);
         };

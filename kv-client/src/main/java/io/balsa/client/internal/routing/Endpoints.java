@@ -47,6 +47,9 @@ public final class Endpoints {
 
     private final Map<Endpoint, Long> olderReleaseAtNanos = new ConcurrentHashMap<>();
 
+    private final Set<Endpoint> recentLeaders = ConcurrentHashMap.newKeySet();
+
+    private volatile Consumer<Endpoint> leftBehindListener = endpoint -> {};
     private volatile Consumer<Endpoint> verifier = endpoint -> {};
     private volatile UnaryOperator<String> otherClusterListener = uuid -> "";
     private volatile Cluster cluster = new Cluster(this, "");
@@ -101,6 +104,7 @@ public final class Endpoints {
         retain(Set.of());
         leader = null;
         terms.clear();
+        recentLeaders.clear();
         newestRevision.set(0);
         cluster = new Cluster(this, uuid);
     }
@@ -125,8 +129,38 @@ public final class Endpoints {
     public synchronized void setLeader(Endpoint endpoint) {
         if (!endpoint.equals(leader) && mayUse(endpoint)) {
             leader = endpoint;
+            recentLeaders.add(endpoint);
             add(endpoint);
         }
+    }
+
+    /** Sets the leader that a response of {@code source} names, unless that is a late one from an earlier term. */
+    public void leaderReportedBy(Endpoint source, Endpoint named) {
+        if (!named.equals(leader) && !isBehind(source)) {
+            setLeader(named);
+        }
+    }
+
+    /** Returns whether the endpoint has been taken for the leader, and has reported no other term since. */
+    public boolean wasLeader(Endpoint endpoint) {
+        return recentLeaders.contains(endpoint);
+    }
+
+    /** Sets the listener for a server that seems to have missed an election. It must not block. */
+    public void onLeftBehind(Consumer<Endpoint> listener) {
+        leftBehindListener = listener;
+    }
+
+    /** Prefers another server to this one, and tells the listener, if it has not reported the latest term. */
+    public void leaveIfBehind(Endpoint endpoint) {
+        if (isOutdated(termAt(endpoint)) && avoid(endpoint)) {
+            leftBehindListener.accept(endpoint);
+        }
+    }
+
+    private boolean isBehind(Endpoint endpoint) {
+        long term = termAt(endpoint);
+        return term >= 0 && isOutdated(term);
     }
 
     /** Returns whether the discovery setting allows this client to connect to the endpoint. */
@@ -155,6 +189,7 @@ public final class Endpoints {
         int index = known.indexOf(endpoint);
         if (index >= configured) {
             known.remove(index);
+            recentLeaders.remove(endpoint);
             preferred = (preferred > index ? preferred - 1 : preferred) % known.size();
             leader = endpoint.equals(leader) ? null : leader;
         }
@@ -199,10 +234,10 @@ public final class Endpoints {
             }
             named = advertised;
             if (named != null && isUsable(named)) {
-                setLeader(named);
+                leaderReportedBy(follower, named);
                 return;
             }
-            setLeader(follower);
+            leaderReportedBy(follower, follower);
         }
         if (named != null) {
             verifier.accept(named);
@@ -238,9 +273,14 @@ public final class Endpoints {
     }
 
     public void recordTerm(Endpoint endpoint, long term) {
-        if (term >= 0) {
-            terms.put(endpoint, term);
+        if (term < 0 || term == termAt(endpoint)) {
+            return;
         }
+        terms.put(endpoint, term);
+        if (!endpoint.equals(leader)) {
+            recentLeaders.remove(endpoint);
+        }
+        recentLeaders.stream().filter(this::isBehind).forEach(this::leaveIfBehind);
     }
 
     /** Returns the Raft term in the endpoint's last response, or -1 if unknown. */

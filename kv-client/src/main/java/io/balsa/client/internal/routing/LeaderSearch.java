@@ -16,8 +16,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,12 @@ public final class LeaderSearch {
     private final HttpTransport transport;
     private final Scheduler timer;
 
+    /**
+     * The servers with a query in flight, and the round that gets the response. A later round takes the query over, so a
+     * silent server does not get a new connection from each.
+     */
+    private final Map<Endpoint, Round> queried = new ConcurrentHashMap<>();
+
     // Guarded by this.
     private @Nullable Round round;
 
@@ -85,6 +93,9 @@ public final class LeaderSearch {
         synchronized (this) {
             if (round != null && timer.nanoTime() - round.begunAtNanos < RESTART_NANOS) {
                 return round.found;
+            }
+            if (round != null) {
+                queried.clear();
             }
             begun = new Round(round == null ? new CompletableFuture<>() : round.found);
             round = begun;
@@ -162,6 +173,9 @@ public final class LeaderSearch {
             if (!isCurrent(this)) {
                 return;
             }
+            if (queried.put(server, this) != null) {
+                return;
+            }
             HttpTransport.Exchange request =
                     transport.open(server, Operation.getRequest(STATUS).expecting(endpoints.cluster()));
             AtomicBoolean late = new AtomicBoolean();
@@ -176,10 +190,11 @@ public final class LeaderSearch {
             }
             var unused = request.reply().whenComplete((reply, failure) -> {
                 disarm.run();
-                if (late.get() && !hasForwarder()) {
-                    query(server);
+                Round waiting = Objects.requireNonNullElse(queried.remove(server), this);
+                if (late.get() && !waiting.hasForwarder()) {
+                    waiting.query(server);
                 } else {
-                    onResponse(server, reply, failure);
+                    waiting.onResponse(server, reply, failure);
                 }
             });
             request.start();
