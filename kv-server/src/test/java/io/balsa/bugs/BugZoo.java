@@ -41,6 +41,7 @@ public final class BugZoo {
         bugs.addAll(UpgradeBugs.all());
         bugs.addAll(HistoryBugs.all());
         bugs.addAll(ClientBugs.all());
+        bugs.addAll(ClientSimulationBugs.all());
         bugs.addAll(SlowServerBugs.all());
         bugs.addAll(LogLossBugs.all());
         bugs.addAll(histories());

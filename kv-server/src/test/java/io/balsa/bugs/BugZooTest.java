@@ -2,6 +2,7 @@ package io.balsa.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +15,10 @@ class BugZooTest {
     @Tag("slow")
     @Tag("planted-bugs")
     Stream<DynamicTest> everyPlantedBugIsCaught() {
-        return BugZoo.all().stream().map(bug -> DynamicTest.dynamicTest(bug.name(), () -> hunt(bug)));
+        Pattern selected = Pattern.compile(System.getProperty("balsa.bugs", ""));
+        return BugZoo.all().stream()
+                .filter(bug -> selected.matcher(bug.name()).find())
+                .map(bug -> DynamicTest.dynamicTest(bug.name(), () -> hunt(bug)));
     }
 
     private static void hunt(Bug bug) throws Exception {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClientSimulationTest {
     /** Keeps the servers' data, and so each backup, small. */
     private static final int SEEDS_PER_CLUSTER = 40;
+
+    private final List<String> failures = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -33,8 +36,14 @@ final class ClientSimulationTest {
         run(LongStream.iterate(first, seed -> seed < end || !limit.isExpired(), seed -> seed + 1));
     }
 
+    /** Ends at the first failure, because planted bugs use this test. */
+    @Test
+    @Tag("on-demand")
+    void firstSeedsPass() throws Exception {
+        run(LongStream.rangeClosed(1, 100).takeWhile(seed -> failures.isEmpty()));
+    }
+
     private void run(LongStream selected) throws Exception {
-        List<String> failures = new ArrayList<>();
         Iterator<Long> seeds = selected.iterator();
         int count = 0;
         while (seeds.hasNext()) {

@@ -70,7 +70,7 @@ final class Events implements AutoCloseable {
         Kind kind = random.nextInt(4) == 0
                 ? Kind.FAULTY_REQUESTS
                 : any(Stream.of(Kind.values()).filter(this::isPossible).toList());
-        long millis = 1_000 + random.nextInt(7_000);
+        long millis = 1_000L + random.nextInt(7_000);
         LocalNode node = any(own);
         world.log(kind + ", with " + node.id + " and " + millis + " ms");
         switch (kind) {

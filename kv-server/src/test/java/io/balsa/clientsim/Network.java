@@ -125,7 +125,7 @@ final class Network implements AutoCloseable {
     }
 
     /** Moves the servers and their name to other addresses, and gives the old ones to {@code heir}. */
-    void move(LocalNode heir) {
+    synchronized void move(LocalNode heir) {
         cachedUntilMillis = time.millis() + DNS_CACHE_MILLIS;
         addressSet = 1 - addressSet;
         atFormerAddresses = List.of(heir);

@@ -42,7 +42,7 @@ final class Scenario {
     static Optional<String> run(long seed, Clusters clusters) throws Exception {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         // The last route needs more loopback addresses than other systems have.
-        Network.Route route = Network.Route.values()[Math.floorMod(seed, OS.LINUX.isCurrentOs() ? 4 : 3)];
+        Network.Route route = List.of(Network.Route.values()).get(Math.floorMod(seed, OS.LINUX.isCurrentOs() ? 4 : 3));
         try (World world = new World(seed, route, clusters);
                 Events events = new Events(world, clusters, random)) {
             new Scenario(world, events, random).play();

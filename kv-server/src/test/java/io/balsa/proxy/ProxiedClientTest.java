@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -128,7 +129,7 @@ final class ProxiedClientTest {
         Access access = proxied.access();
         access.putRole(Role.named(name));
         assertThat(access.putUser(name, List.of(name)).name()).isEqualTo(name);
-        String token = access.newToken(name).id();
+        String token = Objects.requireNonNull(access.newToken(name).id());
 
         assertThat(access.tokens(name)).extracting(TokenInfo::id).containsExactly(token);
         assertThat(access.deleteToken(token)).isTrue();

@@ -156,7 +156,8 @@ final class Connector {
             while (left.hasNext() && !caller.isCancelled()) {
                 InetAddress next = left.next();
                 // A TLS handshake needs a response anyway, and the last address has no alternative.
-                if (tried.add(next) && (context == null && left.hasNext() ? probe(next, left) : dial(next, left))) {
+                boolean needsProbe = context == null && left.hasNext();
+                if (tried.add(next) && (needsProbe ? probe(next, left) : dial(next, left))) {
                     return;
                 }
             }
