@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /** Makes things happen to the network and the servers, one at a time. Runs on the scenario's thread. */
@@ -121,7 +122,12 @@ final class Events implements AutoCloseable {
     }
 
     private void kill(LocalNode node, long millis) throws Exception {
-        world.finish(List.of(world.start(node::kill)));
+        // No time limit: in this JVM, a killed server keeps its directory until its own shutdown has ended or timed
+        // out.
+        Future<?> killed = world.start(node::kill);
+        while (!killed.isDone()) {
+            world.time.tick();
+        }
         world.time.run(millis);
         clusters.startMember(node);
         own.forEach(LocalNode::awaitReady);
