@@ -22,7 +22,7 @@ public sealed interface MembershipChange {
     /** Requires every member to support this version of the state machine's commands from now on. */
     record RequireCommandVersion(int commandVersion) implements MembershipChange {}
 
-    /** Gives a UUID to a cluster whose membership an older release has written. */
+    /** Puts the membership into the log, with this UUID unless it already has one. */
     record AssignClusterUuid(String uuid) implements MembershipChange {}
 
     /** The expected revision of an unconditional change. */

@@ -353,7 +353,7 @@ public final class Server implements AutoCloseable {
                         new MissingFilesCheck(
                                 config.id(), store.openFiles(config.dataDirectory()), raftThread::dataMissing),
                         quarantine,
-                        peers.identity()::maintain);
+                        () -> peers.identity().maintain(vitals.reports()::clusterUuidOf));
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();

@@ -168,6 +168,26 @@ final class ClusterUuidTest {
 
     @Test
     @Tag("slow")
+    void foundersThatMetDifferentDirectoriesAgreeOnOneUuid() throws Exception {
+        String peers = LocalNode.peers(n1, n2, n3);
+        start(n2, peers);
+        n3.startUntilLogged("n2 discovered n3", peers);
+        wipe(n3);
+        start(n1, peers);
+        String outdated = uuid(n2);
+        n2.kill();
+        n2.start(peers, "--election-ms=300000-400000"); // As the leader, n2 would repair the membership anyway.
+
+        start(n3, peers);
+
+        String uuid = uuid(n1);
+        assertThat(uuid).isNotEqualTo(outdated);
+        eventually(() -> assertThat(List.of(uuid(n2), uuid(n3))).containsOnly(uuid));
+        n3.awaitReady();
+    }
+
+    @Test
+    @Tag("slow")
     void newClientLeavesALeftoverOfARecoveredCluster() throws Exception {
         foundPair();
         succeed(n1, "PUT /v1/kv/k", "old");

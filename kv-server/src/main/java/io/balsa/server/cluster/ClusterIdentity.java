@@ -6,10 +6,12 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
+import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.transport.PeerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,15 +65,29 @@ public final class ClusterIdentity {
         store(uuid);
     }
 
-    /** Stores a new UUID, and proposes one if this server leads a cluster without any. Call it periodically. May block. */
-    public void maintain() {
+    /**
+     * Stores a new UUID. As the leader, also proposes one if the cluster has none, or if the founders disagree. Call it
+     * periodically. May block.
+     *
+     * @param reportedUuid returns the UUID that a member has recently reported, or an empty string
+     */
+    public void maintain(Function<NodeId, String> reportedUuid) {
         String known = uuid();
         store(known);
         NodeStatus status = node.get().status();
-        if (status.isLeader() && status.membership().clusterUuid().isEmpty()) {
+        if (status.isLeader()
+                && (status.membership().clusterUuid().isEmpty() || isDisputed(status.membership(), reportedUuid))) {
             MembershipChange assign = new MembershipChange.AssignClusterUuid(known.isEmpty() ? newUuid() : known);
             node.get().change(assign, status.membership().revision(), TIMEOUT_MILLIS, result -> {});
         }
+    }
+
+    /** Founders derive different initial memberships if one of them changes its directory during the bootstrap. */
+    private static boolean isDisputed(Membership membership, Function<NodeId, String> reportedUuid) {
+        return membership.revision() == 0
+                && membership.members().stream()
+                        .map(member -> reportedUuid.apply(member.id()))
+                        .anyMatch(uuid -> !uuid.isEmpty() && !uuid.equals(membership.clusterUuid()));
     }
 
     /** Prefers the founders' UUID, which another founder may have reported to clients. */

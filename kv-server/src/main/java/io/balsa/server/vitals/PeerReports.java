@@ -65,6 +65,11 @@ public final class PeerReports {
         return last == null ? JsonObject.EMPTY : last.report();
     }
 
+    /** Returns the cluster UUID in a server's recent report, or an empty string. */
+    public String clusterUuidOf(NodeId peer) {
+        return recent(peer).object("status").text("clusterUuid");
+    }
+
     List<String> reachable() {
         return latest.keySet().stream()
                 .filter(peer -> current(peer) != null)
