@@ -563,7 +563,7 @@ public final class TcpTransport implements Transport {
                 return own;
             }
             local.adoptClusterUuid(sender.clusterUuidOrEmpty());
-            return sender.clusterUuidOrEmpty();
+            return local.clusterUuid();
         }
 
         @Override

@@ -59,10 +59,15 @@ public final class ClusterIdentity {
         return learned.isEmpty() ? directory.clusterUuid() : learned;
     }
 
-    /** Adopts the UUID of this server's first leader. Blocks on the disk. */
+    /**
+     * Adopts a leader's UUID if this server's log is empty. Otherwise it already has a cluster, which need not be that
+     * leader's. Blocks on the disk.
+     */
     void adopt(String uuid) {
-        learned = uuid;
-        store(uuid);
+        if (node.get().status().log().lastIndex() == 0) {
+            learned = uuid;
+            store(uuid);
+        }
     }
 
     /**
