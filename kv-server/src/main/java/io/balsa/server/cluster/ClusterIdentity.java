@@ -26,8 +26,11 @@ public final class ClusterIdentity {
     private final DataDirectory directory;
     private final Supplier<? extends Node> node;
 
-    /** The UUID from a committed membership or from the leader. It overrides the directory's copy. */
+    /** The UUID from the initial membership, a committed one or the leader. It overrides the directory's copy. */
     private volatile String learned;
+
+    /** The UUID from a committed log entry, or an empty string. Any other may still be replaced. */
+    private volatile String committed;
 
     /** The last UUID that could not be stored. Guarded by this. */
     private String unstored = "";
@@ -38,6 +41,7 @@ public final class ClusterIdentity {
         this.node = node;
         // The log may already have replaced an initial membership.
         this.learned = applied.revision() > 0 ? applied.clusterUuid() : "";
+        this.committed = learned;
     }
 
     /** Adds to an initial membership the UUID that each founder derives from it. */
@@ -51,10 +55,14 @@ public final class ClusterIdentity {
     public String uuid() {
         NodeStatus status = node.get().status();
         String latest = status.membership().clusterUuid();
-        if (!latest.isEmpty()
-                && !latest.equals(learned)
-                && status.membership().revision() <= status.log().commitIndex()) {
-            learned = latest;
+        long revision = status.membership().revision();
+        if (!latest.isEmpty() && revision <= status.log().commitIndex()) {
+            if (!latest.equals(learned)) {
+                learned = latest;
+            }
+            if (revision > 0 && !latest.equals(committed)) {
+                committed = latest;
+            }
         }
         return learned.isEmpty() ? directory.clusterUuid() : learned;
     }
@@ -104,12 +112,17 @@ public final class ClusterIdentity {
     }
 
     private synchronized void store(String uuid) {
-        if (uuid.isEmpty() || uuid.equals(directory.clusterUuid()) || uuid.equals(unstored)) {
+        boolean isNew = !uuid.equals(directory.clusterUuid());
+        boolean isCommitted = uuid.equals(committed);
+        boolean hasChanged = isNew || (isCommitted && !directory.isClusterUuidCommitted());
+        if (uuid.isEmpty() || !hasChanged || uuid.equals(unstored)) {
             return;
         }
         try {
-            directory.storeClusterUuid(uuid);
-            LOG.info("{} belongs to the cluster with UUID {}", directory.node(), uuid);
+            directory.storeClusterUuid(uuid, isCommitted);
+            if (isNew) {
+                LOG.info("{} belongs to the cluster with UUID {}", directory.node(), uuid);
+            }
         } catch (StorageException failure) {
             unstored = uuid; // It is only a copy, and the next start tries again.
             LOG.warn("cannot store the cluster's UUID: {}", failure.getMessage());

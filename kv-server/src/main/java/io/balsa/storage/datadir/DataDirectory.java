@@ -343,13 +343,18 @@ public final class DataDirectory implements AutoCloseable {
         return identity.clusterId();
     }
 
-    /** Returns the stored copy of the cluster's UUID, or an empty string. It outlasts a quarantine. */
+    /** Returns the stored copy of the cluster's UUID, or an empty string. */
     public String clusterUuid() {
         return identity.cluster().uuid();
     }
 
-    public synchronized void storeClusterUuid(String uuid) {
-        change(identity.withCluster(new Identity.Cluster(clusterId(), uuid, isImplicitCluster())));
+    /** Returns whether the stored UUID is from a committed log entry. Only then does it outlast a quarantine. */
+    public boolean isClusterUuidCommitted() {
+        return identity.cluster().isUuidCommitted();
+    }
+
+    public synchronized void storeClusterUuid(String uuid, boolean isCommitted) {
+        change(identity.withCluster(new Identity.Cluster(clusterId(), uuid, isCommitted, isImplicitCluster())));
     }
 
     /** Returns whether this server created its cluster only because it had neither peers nor join. */
@@ -379,7 +384,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Durably records the founders, their UUID and {@link #isImplicitCluster}. */
     public synchronized void storeInitialMembership(Membership first, boolean isImplicit) {
         change(identity.withInitialMembership(first)
-                .withCluster(new Identity.Cluster(clusterId(), first.clusterUuid(), isImplicit)));
+                .withCluster(new Identity.Cluster(clusterId(), first.clusterUuid(), false, isImplicit)));
     }
 
     /**
@@ -402,7 +407,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Stores the id of the cluster that this empty directory joins. */
     public synchronized void adopt(String clusterId) {
-        change(identity.withCluster(new Identity.Cluster(clusterId, clusterUuid(), false)));
+        change(identity.withCluster(new Identity.Cluster(clusterId, clusterUuid(), isClusterUuidCommitted(), false)));
     }
 
     /** Returns whether the membership differs from the recorded one, so that {@link #recordVoters} would write it. */

@@ -62,7 +62,11 @@ record Identity(
      * @param uuid empty until it is known
      * @param isImplicit whether this server created the cluster only because it had neither peers nor join
      */
-    record Cluster(String id, String uuid, boolean isImplicit) {}
+    record Cluster(String id, String uuid, boolean isUuidCommitted, boolean isImplicit) {
+        Cluster withoutUncommittedUuid() {
+            return isUuidCommitted ? this : new Cluster(id, "", false, isImplicit);
+        }
+    }
 
     String clusterId() {
         return cluster.id();
@@ -72,7 +76,7 @@ record Identity(
         byte[] random = new byte[ID_BYTES];
         new SecureRandom().nextBytes(random);
         return new Identity(
-                new Cluster(clusterId, "", false),
+                new Cluster(clusterId, "", false, false),
                 node,
                 HexFormat.of().formatHex(random),
                 0,
@@ -94,7 +98,7 @@ record Identity(
     /** Returns this identity for a new cluster in which this server is the only member. */
     Identity forNewCluster(String newClusterId) {
         return new Identity(
-                new Cluster(newClusterId, "", false),
+                new Cluster(newClusterId, "", false, false),
                 node,
                 directoryId,
                 leaseGrantMillis,
@@ -115,11 +119,19 @@ record Identity(
 
     /**
      * Returns the identity to store when the quarantine of a corrupt store begins. It has a new directory ID, and
-     * records the old directory ID and the quarantine's name.
+     * records the old directory ID and the quarantine's name. With that new ID, an outdated UUID would lock the server out.
      */
     Identity withQuarantineStarted(String quarantineName) {
         String created = create(clusterId(), node).directoryId;
-        return new Identity(cluster, node, created, leaseGrantMillis, null, known, directoryId, quarantineName);
+        return new Identity(
+                cluster.withoutUncommittedUuid(),
+                node,
+                created,
+                leaseGrantMillis,
+                null,
+                known,
+                directoryId,
+                quarantineName);
     }
 
     /** Forgets the current members, because a directory that knows them must have a store. */
@@ -182,6 +194,9 @@ record Identity(
             if (!cluster.uuid().isEmpty()) {
                 json.writeStringField("clusterUuid", cluster.uuid());
             }
+            if (cluster.isUuidCommitted()) {
+                json.writeBooleanField("uuidCommitted", true);
+            }
             if (cluster.isImplicit()) {
                 json.writeBooleanField("implicit", true);
             }
@@ -241,7 +256,11 @@ record Identity(
             }
             Membership first = members == null ? null : members(cluster, members);
             return new Identity(
-                    new Cluster(cluster, uuid(fields.get("clusterUuid")), "true".equals(fields.get("implicit"))),
+                    new Cluster(
+                            cluster,
+                            uuid(fields.get("clusterUuid")),
+                            "true".equals(fields.get("uuidCommitted")),
+                            "true".equals(fields.get("implicit"))),
                     NodeId.parse(node),
                     directory,
                     leaseGrantMillis,

@@ -9,6 +9,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,26 @@ final class ClusterIdentityTest {
             identity.adopt(UUID);
 
             assertThat(List.of(identity.uuid(), directory.clusterUuid())).containsOnly(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5, ''", "5, 4, ''", "5, 5, " + UUID})
+    void onlyACommittedUuidOutlastsAQuarantine(long revision, long commitIndex, String expected) {
+        Membership latest = new Membership(
+                        revision,
+                        "",
+                        Membership.of(SELF, new NodeId(2), new NodeId(3)).members())
+                .withClusterUuid(UUID);
+        try (DataDirectory directory = DataDirectory.open(path, null, SELF)) {
+            directory.recordVoters(latest);
+            directory.storeClusterUuid(UUID, false);
+            follower(directory, latest, 5, commitIndex).maintain(peer -> "");
+        }
+        try (DataDirectory directory = DataDirectory.open(path, null, SELF)) {
+            directory.quarantine("a test.", Instant.EPOCH);
+
+            assertThat(directory.clusterUuid()).isEqualTo(expected);
         }
     }
 }
