@@ -19,6 +19,7 @@ public final class StoreMeters {
     private final DistributionSummary entries;
     private final Counter logBytes;
     private final Counter slowCommits;
+    private final Counter backgroundCommits;
 
     StoreMeters(Meters meters) {
         this.meters = meters;
@@ -33,6 +34,10 @@ public final class StoreMeters {
         logBytes = meters.counter("balsa.log.written", "Bytes of log entries committed to disk", "bytes");
         slowCommits =
                 meters.counter("balsa.log.commit.slow", "Log writes that took longer than --slow-commit-ms", null);
+        backgroundCommits = meters.counter(
+                "balsa.log.commit.background",
+                "Log writes that were flushed in the background instead of by the Raft thread",
+                null);
     }
 
     /** Records one write of log entries to disk. */
@@ -40,6 +45,10 @@ public final class StoreMeters {
         logCommit.record(nanos, TimeUnit.NANOSECONDS);
         entries.record(entryCount);
         logBytes.increment((double) bytes);
+    }
+
+    public void backgroundCommit() {
+        backgroundCommits.increment();
     }
 
     /** Counts a log write that exceeded the slow commit threshold. */

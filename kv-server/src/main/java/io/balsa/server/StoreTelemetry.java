@@ -40,6 +40,11 @@ final class StoreTelemetry implements StoreObserver {
     }
 
     @Override
+    public void flushedInBackground() {
+        metrics.store().backgroundCommit();
+    }
+
+    @Override
     public void committed(long nanos) {
         metrics.store().stateCommit(nanos);
     }

@@ -13,6 +13,7 @@ final class FlushBugs {
     private static final String WRITER = "node/loop/LogWriter.java";
     private static final String LOOP_TEST = "node.loop.BackgroundFlushTest.";
     private static final String STORAGE_TEST = "storage.log.BackgroundAppendTest.";
+    private static final String REAL_LOG_TEST = "node.loop.TurnSchedulingTest.writeToARealLogWaitsForNoTick";
     private static final String DURABLE = "DurableBeforeSend";
     private static final String ONE_FLUSH = "OneFlushAtATime";
 
@@ -67,6 +68,23 @@ final class FlushBugs {
                                 CATEGORY,
                                 LOOP_TEST + "followerAcknowledgesOnlyWhatEachFlushCovers")
                         .by(WRITER, "written(flush.finish());", "flush.finish();"),
+                Bug.tested("no flush runs in the background", CATEGORY, REAL_LOG_TEST)
+                        .by("storage/log/LmdbLog.java", "!flusher.usesBackground()", "true"),
+                Bug.tested("a finished flush does not wake the loop", CATEGORY, REAL_LOG_TEST)
+                        .by("node/loop/RaftThread.java", "inbox.report(woken -> {})", "{}"),
+                Bug.tested(
+                                "the flusher's thread writes without flushing",
+                                CATEGORY,
+                                "storage.FlushTest.backgroundAppendIsFlushedBeforeItIsReported")
+                        .by(
+                                "storage/log/WriteAheadLog.java",
+                                "file.force(false);",
+                                "if (!Thread.currentThread().getName().equals(\"balsa-flusher\")) { file.force(false); }"),
+                Bug.tested(
+                                "the ticks missed during a blocking write are replayed",
+                                CATEGORY,
+                                "node.loop.TurnSchedulingTest.missedTicksStartNoElection")
+                        .by("node/loop/RaftThread.java", "Math.min(due, loop.heartbeatTicks) : 1", "due : due"),
                 Bug.tested("the log is closed during a flush", CATEGORY, STORAGE_TEST + "closeCompletesTheFlush")
                         .by("storage/log/LmdbLog.java", "appending.finish();", ""),
                 Bug.tested(

@@ -2,10 +2,12 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.node.Storage;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.FlushMode;
 import io.balsa.storage.log.LmdbLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -25,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class FlushTest {
     private static final long MAP_BYTES = 1L << 30;
-    private static final LmdbLog.Options OPTIONS = new LmdbLog.Options(4 << 10, 0, 64 << 20, 64 << 10);
+    private static final LmdbLog.Options OPTIONS =
+            new LmdbLog.Options(4 << 10, 0, 64 << 20, 64 << 10, FlushMode.BACKGROUND);
     private static final int PAGE = LmdbPage.BYTES;
     private static final Pattern OPENED = Pattern.compile("openat\\(.*\"(.*)\", (\\S+?)(, \\d+)?\\) = (\\d+)");
     private static final Pattern WRITTEN = Pattern.compile("pwrite64\\((\\d+), .*, (\\d+)\\) = \\d+");
@@ -52,6 +56,18 @@ final class FlushTest {
         }
         assertThat(commits).hasSize(Writer.STEPS + 1);
         assertThat(commits.get(Writer.STEPS).toString()).as("the end").matches("p+fM");
+    }
+
+    @Test
+    void backgroundAppendIsFlushedBeforeItIsReported() throws Exception {
+        List<String> calls = Strace.of(
+                directory.resolve("traces"),
+                "pwrite64,fsync,fdatasync,write",
+                BackgroundWriter.class,
+                List.of(Files.createDirectories(directory.resolve("log")).toString()),
+                STEP);
+        assertThat(String.join("\n", calls))
+                .containsPattern("pwrite64\\((\\d+), .*\nfdatasync\\(\\1\\) += 0\nwrite\\(1, \"" + STEP);
     }
 
     /** Runs the writer and sorts its calls by the step that they belong to; the opening comes before the first. */
@@ -140,6 +156,35 @@ final class FlushTest {
 
         private static LogEntry entry(long index, long term) {
             return new LogEntry(index, term, ByteBuffer.wrap(new byte[200]));
+        }
+    }
+
+    /** Appends until the flusher's thread reports a completion. The caller's does so if the flush is very fast. */
+    static final class BackgroundWriter {
+        private static final int APPENDS_MAX = 1_000;
+
+        private BackgroundWriter() {}
+
+        public static void main(String[] args) {
+            Thread caller = Thread.currentThread();
+            AtomicBoolean isReported = new AtomicBoolean();
+            Runnable onDone = () -> {
+                if (!Thread.currentThread().equals(caller)) {
+                    Writer.say();
+                    isReported.set(true);
+                }
+            };
+            try (LmdbLog log = LmdbLog.open(Path.of(args[0]), MAP_BYTES, OPTIONS, CommitObserver.NONE)) {
+                for (int index = 1; index <= APPENDS_MAX && !isReported.get(); index++) {
+                    List<LogEntry> entries = List.of(Writer.entry(index, 0));
+                    Storage.Flush flush = log.startAppend(entries, onDone);
+                    if (flush == null) {
+                        log.write(null, entries);
+                    } else {
+                        flush.finish();
+                    }
+                }
+            }
         }
     }
 }

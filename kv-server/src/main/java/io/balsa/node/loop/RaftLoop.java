@@ -68,7 +68,7 @@ public final class RaftLoop {
     private final Transport transport;
     private final RevisionListener revisionListener;
     private final Observer observer;
-    private final LongSupplier nanoClock;
+    final LongSupplier nanoClock;
     private final int leaderChangeTicks;
     private final int reconnectTicks;
     final int heartbeatTicks;

@@ -58,7 +58,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private volatile boolean halted;
 
     // The following fields are used only by the Raft thread.
-    private long nextTick = System.nanoTime() + TICK_NANOS;
+    private long nextTick;
     private long turnNanos;
 
     private boolean hasMoreWork;
@@ -88,19 +88,20 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
         this.onFailure = onFailure;
         loop.writer.onFlushDone(() -> inbox.report(woken -> {}));
+        this.nextTick = loop.nanoClock.getAsLong() + TICK_NANOS;
         this.status = loop.status();
     }
 
     public void start() {
         thread.execute(() -> {
             Thread.currentThread().setName("raft");
-            nextTick = System.nanoTime() + TICK_NANOS;
+            nextTick = loop.nanoClock.getAsLong() + TICK_NANOS;
             scheduleTick();
         });
     }
 
     private void scheduleTick() {
-        long delayNanos = nextTick - System.nanoTime();
+        long delayNanos = nextTick - loop.nanoClock.getAsLong();
         schedule(this::tick, delayNanos > 0 ? delayNanos : TICK_NANOS);
     }
 
@@ -146,7 +147,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     /** Adds the time since the last tick to a turn's inputs. Returns false if no tick is due. */
     private boolean addTicks(List<Input> inputs) {
-        long lateNanos = turnNanos - nextTick;
+        long lateNanos = loop.nanoClock.getAsLong() - nextTick;
         if (lateNanos < 0) {
             return false;
         }

@@ -13,4 +13,7 @@ public interface CommitObserver {
      * @param bytes the encoded size of these entries, without LMDB's overhead
      */
     void committed(long nanos, int entries, long bytes);
+
+    /** Called after {@link #committed} if another thread has flushed that commit. */
+    default void flushedInBackground() {}
 }

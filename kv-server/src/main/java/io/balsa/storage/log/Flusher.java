@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Runs and times the flushes of the write-ahead log, one at a time, on the caller's thread or on its own. */
 final class Flusher implements AutoCloseable {
@@ -19,18 +20,29 @@ final class Flusher implements AutoCloseable {
         return created;
     });
 
+    private final FlushMode mode;
+    private final LongSupplier nanoClock;
     private long meanNanos;
 
-    /** Returns whether the recent flushes were slow enough for {@link #start}. Call it only between flushes. */
-    boolean isSlow() {
-        return meanNanos >= SLOW_NANOS;
+    Flusher(FlushMode mode, LongSupplier nanoClock) {
+        this.mode = mode;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns whether the next flush should use {@link #start}. Call it only between flushes. */
+    boolean usesBackground() {
+        return switch (mode) {
+            case ADAPTIVE -> meanNanos >= SLOW_NANOS;
+            case BLOCKING -> false;
+            case BACKGROUND -> true;
+        };
     }
 
     /** Runs a flush on this thread, and returns its duration in nanoseconds. */
     long run(Runnable flush) {
-        long start = System.nanoTime();
+        long start = nanoClock.getAsLong();
         flush.run();
-        long nanos = System.nanoTime() - start;
+        long nanos = nanoClock.getAsLong() - start;
         // The limit keeps one spike from changing the mode.
         meanNanos += (Math.min(nanos, 3 * SLOW_NANOS) - meanNanos) / AVERAGED_FLUSHES;
         return nanos;

@@ -47,7 +47,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private final LogPreallocator preallocator;
     private final BulkLoad bulkLoad = new BulkLoad(System::nanoTime);
 
-    private final Flusher flusher = new Flusher();
+    private final Flusher flusher;
     private @Nullable BackgroundAppend appending;
     private long trimTarget;
     private boolean trimDue;
@@ -66,14 +66,20 @@ public final class LmdbLog implements Storage, AutoCloseable {
      * @param verifiedBytes how much of the end of the log has its entry checksums verified at startup
      * @param walBytes the maximum total size of the blocks in the write-ahead log; a multiple of the page size
      */
-    public record Options(int blockBytes, long preallocatedBytes, long verifiedBytes, int walBytes) {
+    public record Options(
+            int blockBytes, long preallocatedBytes, long verifiedBytes, int walBytes, FlushMode flushMode) {
         static final Options DEFAULT = new Options(64 << 10, 16 << 20, 64 << 20, 1 << 20);
+
+        public Options(int blockBytes, long preallocatedBytes, long verifiedBytes, int walBytes) {
+            this(blockBytes, preallocatedBytes, verifiedBytes, walBytes, FlushMode.ADAPTIVE);
+        }
     }
 
     private LmdbLog(Path file, LogTree tree, Options options, CommitObserver observer) {
         this.file = file;
         this.tree = tree;
         this.observer = observer;
+        this.flusher = new Flusher(options.flushMode(), System::nanoTime);
         this.wal = recoverWal(file.resolveSibling("tail"), options.walBytes());
         this.preallocator = LogPreallocator.open(file, options.preallocatedBytes());
         preallocator.preallocateInitial(tree.usedBytes());
@@ -271,12 +277,9 @@ public final class LmdbLog implements Storage, AutoCloseable {
 
     @Override
     public @Nullable Flush startAppend(List<LogEntry> newEntries, Runnable onDone) {
-        return flusher.isSlow() ? appendInBackground(newEntries, onDone) : null;
-    }
-
-    /** Like {@link #startAppend}, however fast the disk is. */
-    @Nullable
-    Flush appendInBackground(List<LogEntry> newEntries, Runnable onDone) {
+        if (!flusher.usesBackground()) {
+            return null;
+        }
         checkOpen();
         checkWritable();
         checkFollows(newEntries);
@@ -307,6 +310,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
             long nanos = Flusher.await(duration);
             wal.appended(entries, bytes);
             written(nanos, entries, bytes);
+            observer.flushedInBackground();
             return nanos;
         }
     }

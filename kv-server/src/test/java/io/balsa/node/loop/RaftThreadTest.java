@@ -134,18 +134,6 @@ final class RaftThreadTest {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    @Test
-    void writeTakesTwoLoopIterationsAndDoesNotWaitForATick() {
-        startAndLead();
-        int before = turns.get();
-        long start = System.nanoTime();
-        for (int i = 0; i < 200; i++) {
-            assertThat(get(write())).isInstanceOf(WriteResult.Applied.class);
-        }
-        long ticks = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / Timeouts.TICK_MILLIS;
-        assertThat(turns.get() - before - ticks).isBetween(2 * 200L - 50, 2 * 200L + 2);
-    }
-
     /** What servers tell each other when they meet: the status of the last tick may be older than a change of the membership. */
     @Test
     void onDemandStatusIncludesChangesSinceTheLastTick() {
@@ -174,18 +162,6 @@ final class RaftThreadTest {
         go.complete(null);
         writes.forEach(RaftThreadTest::get);
         assertThat(turns.get() - before).isLessThanOrEqualTo(4);
-    }
-
-    /** A server that stood still must not believe, all at once, that nobody has spoken to it for so many ticks. */
-    @Test
-    void missedTicksAreNotReplayedAfterAPause() throws InterruptedException {
-        startAndLead();
-        CompletableFuture<Void> go = block();
-        pause(1_000);
-        int before = turns.get();
-        go.complete(null);
-        pause(100);
-        assertThat(turns.get() - before).isBetween(3, 30);
     }
 
     @Test

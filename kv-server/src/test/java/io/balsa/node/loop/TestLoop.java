@@ -4,6 +4,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Observer;
 import io.balsa.node.RevisionListener;
 import io.balsa.node.Snapshots;
+import io.balsa.node.Storage;
 import io.balsa.node.Timeouts;
 import io.balsa.node.Transport;
 import io.balsa.node.TurnBudget;
@@ -21,13 +22,13 @@ final class TestLoop {
 
     /** Creates the loop of the first of the {@code voters}. */
     static RaftLoop of(
-            KvStateMachine stateMachine, MemoryLog log, Transport transport, Observer observer, NodeId... voters) {
+            KvStateMachine stateMachine, Storage log, Transport transport, Observer observer, NodeId... voters) {
         return of(stateMachine, log, VoterRecorder.NONE, transport, observer, voters);
     }
 
     static RaftLoop of(
             KvStateMachine stateMachine,
-            MemoryLog log,
+            Storage log,
             VoterRecorder voterRecorder,
             Transport transport,
             Observer observer,
@@ -37,7 +38,7 @@ final class TestLoop {
 
     static RaftLoop of(
             KvStateMachine stateMachine,
-            MemoryLog log,
+            Storage log,
             VoterRecorder voterRecorder,
             Transport transport,
             Observer observer,
@@ -58,7 +59,7 @@ final class TestLoop {
 
     static RaftLoop of(
             KvStateMachine stateMachine,
-            MemoryLog log,
+            Storage log,
             VoterRecorder voterRecorder,
             Transport transport,
             RevisionListener revisionListener,

@@ -15,15 +15,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackgroundAppendTest {
-    private static final LmdbLog.Options OPTIONS = new LmdbLog.Options(4 << 10, 0, 64 << 10, 64 << 10);
+    private static final LmdbLog.Options OPTIONS =
+            new LmdbLog.Options(4 << 10, 0, 64 << 10, 64 << 10, FlushMode.BACKGROUND);
 
     private final List<Integer> commits = new ArrayList<>();
     private final CountDownLatch done = new CountDownLatch(1);
+    private long nowMillis;
+
+    private Flusher flusher() {
+        return new Flusher(FlushMode.ADAPTIVE, () -> nowMillis * 1_000_000);
+    }
 
     private LmdbLog open(Path directory) {
         return LmdbLog.open(directory, 1L << 30, OPTIONS, (nanos, entries, bytes) -> commits.add(entries));
@@ -37,12 +42,12 @@ final class BackgroundAppendTest {
     void logIsReadableButNotWritableUntilTheFlushIsFinished(@TempDir Path directory) throws InterruptedException {
         try (LmdbLog log = open(directory)) {
             log.write(null, entry(1, 1));
-            Storage.Flush flush = requireNonNull(log.appendInBackground(entry(2, 1), done::countDown));
+            Storage.Flush flush = requireNonNull(log.startAppend(entry(2, 1), done::countDown));
             log.truncateBefore(2);
             log.prepare();
             assertThat(log.read(1, log.last().index(), Long.MAX_VALUE)).isEqualTo(entry(1, 1));
             List<Runnable> writes = List.of(
-                    () -> log.appendInBackground(entry(2, 1), () -> {}),
+                    () -> log.startAppend(entry(2, 1), () -> {}),
                     () -> log.write(new HardState(1, null), List.of()),
                     () -> log.reset(new EntryId(9, 1)));
             writes.forEach(write -> assertThatThrownBy(write::run).hasMessageContaining("during a flush"));
@@ -57,14 +62,12 @@ final class BackgroundAppendTest {
     void writesThatNeedLmdbAreLeftToTheCaller(@TempDir Path directory) {
         try (LmdbLog log = open(directory)) {
             log.write(null, entry(1, 1));
-            assertThat(log.appendInBackground(entry(1, 2), () -> {}))
-                    .as("a conflict")
-                    .isNull();
-            assertThat(log.appendInBackground(entry(2, 32 << 10), () -> {}))
+            assertThat(log.startAppend(entry(1, 2), () -> {})).as("a conflict").isNull();
+            assertThat(log.startAppend(entry(2, 32 << 10), () -> {}))
                     .as("a large entry")
                     .isNull();
             log.truncateBefore(2);
-            assertThat(log.appendInBackground(entry(2, 1), () -> {}))
+            assertThat(log.startAppend(entry(2, 1), () -> {}))
                     .as("a compaction")
                     .isNull();
         }
@@ -74,7 +77,7 @@ final class BackgroundAppendTest {
     void closeCompletesTheFlush(@TempDir Path directory) {
         for (int index = 1; index <= 2; index++) {
             try (LmdbLog log = open(directory)) {
-                assertThat(log.appendInBackground(entry(index, 1), () -> {})).isNotNull();
+                assertThat(log.startAppend(entry(index, 1), () -> {})).isNotNull();
                 if (index == 2) {
                     log.abandon();
                 }
@@ -89,7 +92,7 @@ final class BackgroundAppendTest {
     @Test
     void failedFlushWakesTheCallerAndThrows() throws InterruptedException {
         StorageException failure = new StorageException("I/O error");
-        try (Flusher flusher = new Flusher()) {
+        try (Flusher flusher = flusher()) {
             CompletableFuture<Long> result = flusher.start(
                     () -> {
                         throw failure;
@@ -102,18 +105,18 @@ final class BackgroundAppendTest {
 
     @Test
     void onlyLastingSlownessMovesFlushesToTheBackground() {
-        Runnable slowFlush = () -> LockSupport.parkNanos(3_000_000);
-        try (Flusher flusher = new Flusher()) {
+        Runnable slowFlush = () -> nowMillis += 3;
+        try (Flusher flusher = flusher()) {
             flusher.run(slowFlush);
-            assertThat(flusher.isSlow()).isFalse();
+            assertThat(flusher.usesBackground()).isFalse();
             for (int i = 0; i < 5; i++) {
                 flusher.run(slowFlush);
             }
-            assertThat(flusher.isSlow()).isTrue();
+            assertThat(flusher.usesBackground()).isTrue();
             for (int i = 0; i < 50; i++) {
                 flusher.run(() -> {});
             }
-            assertThat(flusher.isSlow()).isFalse();
+            assertThat(flusher.usesBackground()).isFalse();
         }
     }
 }

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class PowerCutTest {
     private static final long MAP_BYTES = 1L << 30;
-    private static final LmdbLog.Options OPTIONS = new LmdbLog.Options(4 << 10, 0, 64 << 20, 64 << 10);
+    private static final LmdbLog.Options OPTIONS =
+            new LmdbLog.Options(4 << 10, 0, 64 << 20, 64 << 10, FlushMode.BACKGROUND);
     private static final int PAGE = 4096;
     private static final int COMMITS = 300;
     /** How far a history goes on whose cuts are few. */
@@ -368,7 +369,7 @@ final class PowerCutTest {
             log.truncateBefore(Math.max(1, log.last().index() - 30));
         }
         Disk before = disk;
-        Storage.Flush flush = kind >= 12 ? log.appendInBackground(appended, () -> {}) : null;
+        Storage.Flush flush = kind >= 12 ? log.startAppend(appended, () -> {}) : null;
         if (flush == null) {
             log.write(newHardState.equals(hardState) ? null : newHardState, appended);
         } else {
