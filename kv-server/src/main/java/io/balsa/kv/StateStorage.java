@@ -1,11 +1,17 @@
 package io.balsa.kv;
 
-/** Reports on the storage that holds a {@link State}. */
+/** The storage that holds a {@link State}. */
 public interface StateStorage {
     /** Returns whether more entries may be applied; false while too many changes are waiting to be flushed. */
     default boolean hasCapacity() {
         return true;
     }
+
+    /**
+     * Keeps any state after {@code loggedIndex}, the end of the durable log, from becoming durable until a later call allows
+     * it. A restart would take a stored state that is ahead of the log for damage. There is no limit before the first call.
+     */
+    default void limitCheckpoints(long loggedIndex) {}
 
     /** Returns the last applied index that would survive a crash now. */
     long durableIndex();

@@ -326,6 +326,7 @@ final class Leader extends RaftRole {
     /**
      * Stops counting a follower that has lost entries, and tells it to rejoin with a new data directory if the other
      * voters can do without it. That is safer than sending the entries again, because it may also have forgotten a vote.
+     * The leader counts as one of those voters, so the notice waits until its whole log is durable.
      */
     private void reportLogLoss(NodeId follower, Progress progress) {
         progress.lostEntries();
@@ -431,12 +432,14 @@ final class Leader extends RaftRole {
      * Commits the entries that a majority has on disk. Only an entry of the current term is committed by counting
      * replicas; earlier entries are committed with it (§5.4.2, Figure 8).
      *
-     * <p>The leader also waits for its own flush. It could not apply the entries any sooner, and a commit index beyond its
-     * disk would make reads wait for that flush.
+     * <p>The leader's own copy counts once it is flushed, but the majority need not include it (thesis §10.2.1).
      */
     private void advanceCommitIndex() {
         long quorumIndex = majorityReached(raft.log().writtenIndex(), Progress::matchIndex);
-        quorumIndex = Math.min(quorumIndex, raft.log().writtenIndex());
+        if (raft.log().isDiskFarBehind()) {
+            // Applying entries would admit more, although they stay in memory until they are written.
+            quorumIndex = Math.min(quorumIndex, raft.log().writtenIndex());
+        }
         if (quorumIndex > raft.commitIndex() && raft.log().termAt(quorumIndex) == raft.currentTerm()) {
             raft.commitTo(quorumIndex);
             for (PendingReads.Read read : readsBeforeFirstCommit) {

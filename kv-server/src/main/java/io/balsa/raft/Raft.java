@@ -227,7 +227,7 @@ public final class Raft {
                 || !voteRecorder.isEmpty()
                 || (log.hasUnwritten() && !log.isFlushing())
                 || !hardState.equals(writtenHardState)
-                || (mayApply && lastApplied < Math.min(commitIndex, log.writtenIndex()))
+                || (mayApply && lastApplied < applicableIndex())
                 || (role instanceof Leader leader && leader.hasReady());
     }
 
@@ -258,9 +258,16 @@ public final class Raft {
         return ready;
     }
 
+    /**
+     * Returns the last entry that may be applied. Only a leader gets ahead of its disk, which always holds a prefix of its
+     * log. Stepping down is a blocking write, which closes the gap.
+     */
+    private long applicableIndex() {
+        return isLeader() ? commitIndex : Math.min(commitIndex, log.writtenIndex());
+    }
+
     private List<LogEntry> committed(long applyBytesMax) {
-        // Apply only entries that are on this server's disk: the state must never be ahead of the log.
-        long last = Math.min(commitIndex, log.writtenIndex());
+        long last = applicableIndex();
         return applyBytesMax > 0 && lastApplied < last ? log.read(lastApplied + 1, last, applyBytesMax) : List.of();
     }
 
@@ -288,6 +295,13 @@ public final class Raft {
         if (!ready.entries().isEmpty()) {
             log.submitted();
         }
+        Check.that(
+                lastApplied <= applicableIndex(),
+                "a %s has applied entry %d, with %d committed and %d written",
+                role.name(),
+                lastApplied,
+                commitIndex,
+                log.writtenIndex());
         return role instanceof Follower follower
                 ? follower.acknowledgement.limitToDurable(ready.messagesAfterWrite())
                 : ready.messagesAfterWrite();

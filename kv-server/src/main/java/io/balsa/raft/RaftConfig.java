@@ -14,7 +14,8 @@ package io.balsa.raft;
  * @param windowMessagesMax the maximum number of unacknowledged, non-empty AppendEntries per follower
  * @param windowBytesMax the same limit in bytes
  * @param unappliedBytesMax the size of appended but unapplied entries at which the leader rejects proposals
- * @param cacheBytesMax the size of the entry cache above which written and applied entries are evicted
+ * @param cacheBytesMax the size of the entry cache above which written and applied entries are evicted. If more
+ *     than this waits for the leader's next write, commits also wait for its disk
  * @param snapshotWindowMax the maximum number of unacknowledged snapshot chunks per follower, all kept in memory
  * @param readLeases this server's settings for lease reads
  */

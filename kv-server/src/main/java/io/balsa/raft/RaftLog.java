@@ -12,6 +12,8 @@ import java.util.List;
  *   1 ... lastCompacted ........... firstCached ......... written ... submitted ....... last
  *   |-- state only --|-- on disk only --|-- memory and disk --|- flushing -|-- memory only --|
  * </pre>
+ *
+ * <p>The commit index may be anywhere from {@code lastCompacted} on. Only a leader applies entries beyond {@code written}.
  */
 final class RaftLog {
     private static final long SCAN_BYTES = 1 << 20;
@@ -26,6 +28,8 @@ final class RaftLog {
     private long writtenIndex;
     /** The last entry that is durable or being flushed in the background. */
     private long submittedIndex;
+    /** The size of the entries that were appended since the last write began. */
+    private long unsubmittedBytes;
     /** Whether the log has changed since the last blocking write in any other way than by appending commands. */
     private boolean needsBlockingWrite;
 
@@ -131,6 +135,7 @@ final class RaftLog {
         Check.that(entry.term() >= last.term(), "the term goes back from %s to %s", last, entry.id());
         cached.add(entry);
         cachedBytes += entry.sizeBytes();
+        unsubmittedBytes += entry.sizeBytes();
         last = entry.id();
         needsBlockingWrite |= entry.kind() == LogEntry.Kind.MEMBERSHIP;
         trackMembership(entry);
@@ -224,6 +229,11 @@ final class RaftLog {
         return submittedIndex;
     }
 
+    /** Returns whether the entries that wait for the next write alone exceed the size of the cache. */
+    boolean isDiskFarBehind() {
+        return unsubmittedBytes > cacheBytesMax;
+    }
+
     /** Returns the entries that are neither durable nor being flushed. */
     List<LogEntry> unsubmitted() {
         return submittedIndex == lastIndex()
@@ -233,25 +243,45 @@ final class RaftLog {
 
     /** Records that all entries have been passed to the disk. */
     void submitted() {
+        checkIndexOrder();
         submittedIndex = lastIndex();
+        unsubmittedBytes = 0;
         needsBlockingWrite = false;
     }
 
-    /** Marks the submitted entries as durable. If the cache is too large, evicts entries up to {@code lastApplied}. */
+    /** Marks the submitted entries as durable. If the cache is too large, evicts entries that are durable and applied. */
     void written(long lastApplied) {
         writtenIndex = submittedIndex;
         memberships.applied(lastApplied);
-        if (cachedBytes <= cacheBytesMax) {
-            return;
+        if (cachedBytes > cacheBytesMax) {
+            evictUpTo(Math.min(lastApplied, writtenIndex));
+            checkIndexOrder();
         }
+    }
+
+    private void evictUpTo(long index) {
         int drop = 0;
         // Evict down to half the limit, so that eviction does not run after every write.
-        while (drop < cached.size() && cached.get(drop).index() <= lastApplied && cachedBytes > cacheBytesMax / 2) {
+        while (drop < cached.size() && cached.get(drop).index() <= index && cachedBytes > cacheBytesMax / 2) {
             cachedBytes -= cached.get(drop).sizeBytes();
             drop++;
         }
         cached.subList(0, drop).clear();
         firstCachedIndex += drop;
+    }
+
+    private void checkIndexOrder() {
+        long compactedIndex = lastCompacted().index();
+        Check.that(
+                Math.max(compactedIndex, firstCachedIndex - 1) <= writtenIndex
+                        && writtenIndex <= submittedIndex
+                        && submittedIndex <= lastIndex(),
+                "the log's indexes are out of order: compacted %d, first cached %d, written %d, submitted %d, last %d",
+                compactedIndex,
+                firstCachedIndex,
+                writtenIndex,
+                submittedIndex,
+                lastIndex());
     }
 
     private LogEntry cachedAt(long index) {

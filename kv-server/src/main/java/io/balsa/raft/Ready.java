@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Applying {@code committed} and serving {@code reads} do not depend on the write, because those entries are already
- * on disk. A leader, or a follower with waiting reads, does both before step 3, so that its clients do not wait for the
- * disk. Any other server does both after step 4, so that the leader gets its acknowledgement sooner.
+ * on a majority's disks. A leader, or a follower with waiting reads, does both before step 3, so that its clients do not wait
+ * for the disk. Any other server does both after step 4, so that the leader gets its acknowledgement sooner.
  *
  * <p><b>Flushing in the background.</b> If {@code mayDeferWrite}, the caller may replace steps 3 and 4: it starts to flush
  * {@code entries}, sends what {@link Raft#deferWrite} returns, and calls {@link Raft#flushed} once they are durable. Until
@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param entries the entries to write; they replace all stored entries at or after the first one's index
  * @param mayDeferWrite whether only commands were appended, so that the caller need not wait for the disk
  * @param messagesAfterWrite votes, acknowledgements and other messages that may be sent only once the write is durable
- * @param committed the entries to apply to the state machine, in order; all are already on this server's disk
+ * @param committed the entries to apply to the state machine, in order. A leader's may not be on its own disk yet, and
+ *     the caller must not store a state that includes them until they are
  * @param reads the confirmed results of {@link Raft#readIndex}
  * @param snapshotTasks snapshot I/O to run in the background
  * @param transitions the new changes of role, term or leader, in order; for logging and metrics

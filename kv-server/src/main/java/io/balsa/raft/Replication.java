@@ -40,6 +40,11 @@ public final class Replication {
         return raft.currentRole() instanceof Leader leader ? leader.firstIndex() : -1;
     }
 
+    /** Returns whether this server leads, and has committed entries that are not on its own disk yet. */
+    public boolean isAheadOfDisk() {
+        return raft.isLeader() && raft.commitIndex() > raft.log().writtenIndex();
+    }
+
     /** Returns the last index known to be replicated on that server's disk, or 0 if this server is not the leader. */
     public long matchIndexOf(NodeId server) {
         return raft.currentRole() instanceof Leader leader ? leader.matchIndexOf(server) : 0;

@@ -18,6 +18,7 @@ public final class BugZoo {
         bugs.addAll(elections());
         bugs.addAll(durability());
         bugs.addAll(FlushBugs.all());
+        bugs.addAll(EarlyCommitBugs.all());
         bugs.addAll(replication());
         bugs.addAll(commits());
         bugs.addAll(reads());

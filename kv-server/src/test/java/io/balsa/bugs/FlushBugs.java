@@ -1,6 +1,5 @@
 package io.balsa.bugs;
 
-import io.balsa.bugs.Bug.Patch;
 import java.util.List;
 
 /** Planted bugs in flushing the log beside the Raft loop. */
@@ -27,14 +26,9 @@ final class FlushBugs {
                         .by(ACKNOWLEDGEMENT, "held.reply().upTo(durableIndex)", "held.reply()"),
                 simulated("the leader counts entries that it is still flushing", "CommittedIsOnAMajority")
                         .by(
-                                new Patch(
-                                        "raft/Leader.java",
-                                        "majorityReached(raft.log().writtenIndex(),",
-                                        "majorityReached(raft.log().lastIndex(),"),
-                                new Patch(
-                                        "raft/Leader.java",
-                                        "Math.min(quorumIndex, raft.log().writtenIndex())",
-                                        "quorumIndex")),
+                                "raft/Leader.java",
+                                "majorityReached(raft.log().writtenIndex(),",
+                                "majorityReached(raft.log().lastIndex(),"),
                 Bug.tested(
                                 "a flush covers the entries that replaced its own",
                                 CATEGORY,
@@ -58,11 +52,6 @@ final class FlushBugs {
                                 "new Message.AppendEntriesReply(reply.term(), false, 0, durableIndex, EntryId.NONE, reply.round())"),
                 simulated("a server with a hung disk keeps sending heartbeats", "HungDiskSilencesServer")
                         .by("node/loop/RaftLoop.java", "writer.isOverdue()", "false"),
-                Bug.tested(
-                                "a leader commits entries that it cannot apply yet",
-                                CATEGORY,
-                                LOOP_TEST + "leaderServesReadsAndReplicatesDuringItsFlush")
-                        .by("raft/Leader.java", "Math.min(quorumIndex, raft.log().writtenIndex())", "quorumIndex"),
                 Bug.tested(
                                 "a flush is acknowledged before the voters are recorded",
                                 CATEGORY,

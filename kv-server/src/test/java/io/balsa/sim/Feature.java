@@ -46,7 +46,10 @@ enum Feature {
     /** The leader stops applying entries while leases are renewed; see {@link Backlogs}. */
     BACKLOGS,
     /** Appends are flushed beside the Raft loop; see {@link SimulatedFlushes}. */
-    BACKGROUND_FLUSHES;
+    BACKGROUND_FLUSHES,
+
+    /** The leader's flushes often stall, so that it commits and applies ahead of its disk. */
+    LEADER_STALLS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -50,6 +50,7 @@ final class Invariants implements Checks {
     private final Map<NodeId, Observation> observations = new TreeMap<>();
     private final TreeMap<Long, NodeId> leaderOfTerm = new TreeMap<>();
     private final Map<EntryId, Predecessor> entries = new HashMap<>();
+    private boolean hasAppliedAhead;
 
     Invariants(Simulation simulation) {
         this.simulation = simulation;
@@ -215,6 +216,13 @@ final class Invariants implements Checks {
 
     @Override
     public void checkpointed(SimulatedServer server, SimulatedServer.Incarnation process) {
+        require(
+                process.state.durableIndex() <= server.disk.last().index(),
+                "StoredStateIsLogged",
+                "%s stores its state up to entry %d, but its log ends at %s",
+                server.id,
+                process.state.durableIndex(),
+                server.disk.last());
         simulation.committed.checkStateHash(server, process, process.machine.lastApplied());
     }
 
@@ -445,12 +453,21 @@ final class Invariants implements Checks {
                 server.id,
                 index,
                 last.commitIndex);
-        require(
-                server.disk.contains(simulation.committed.entry(index).id()),
-                "AppliedIsWritten",
-                "%s applies entry %d, which is not on its disk",
-                server.id,
-                index);
+        EntryId id = simulation.committed.entry(index).id();
+        if (!server.disk.contains(id)) {
+            // A leader may finish a partly applied entry in the turn in which it steps down.
+            require(
+                    id.term() == last.leaderTerm,
+                    "AppliedIsWritten",
+                    "%s applies %s, which is neither its own nor on its disk",
+                    server.id,
+                    id);
+            simulation.count("applied ahead of the disk");
+            if (!hasAppliedAhead) {
+                hasAppliedAhead = true;
+                simulation.count("runs that applied ahead of the disk");
+            }
+        }
         require(
                 process.machine.revision() >= last.revision,
                 "Monotonicity",

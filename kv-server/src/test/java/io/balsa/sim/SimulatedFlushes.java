@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedFlushes {
     private static final List<Double> BACKGROUND_SHARES = List.of(0.0, 0.7, 1.0, 1.0);
+    private static final List<Double> LEADER_STALL_SHARES = List.of(0.0, 0.1, 0.5, 1.0);
 
     private final Simulation simulation;
     private final SimulatedServer server;
     private final SplittableRandom random;
     private final double backgroundShare;
+    private final double leaderStallShare;
     private @Nullable Flush inFlight;
     private boolean isLastWriteInBackground;
 
@@ -28,6 +30,9 @@ final class SimulatedFlushes {
         this.random = new SplittableRandom(107 * simulation.seed + server.id.value());
         this.backgroundShare = simulation.allows(Feature.BACKGROUND_FLUSHES)
                 ? BACKGROUND_SHARES.get(random.nextInt(BACKGROUND_SHARES.size()))
+                : 0;
+        this.leaderStallShare = simulation.allows(Feature.LEADER_STALLS)
+                ? LEADER_STALL_SHARES.get(random.nextInt(LEADER_STALL_SHARES.size()))
                 : 0;
     }
 
@@ -44,7 +49,7 @@ final class SimulatedFlushes {
                 entries.get(0).id(),
                 server.disk.last());
         simulation.checks.writing(server, null, entries);
-        Flush flush = new Flush(entries, server.flushMicros() + spikeMicros());
+        Flush flush = new Flush(entries, server.flushMicros() + Math.max(spikeMicros(), leaderStallMicros()));
         inFlight = flush;
         isLastWriteInBackground = true;
         simulation.scheduler.in(flush.micros, () -> {
@@ -63,6 +68,16 @@ final class SimulatedFlushes {
         return untilHealed <= 0 || random.nextInt(100) > 0
                 ? 0
                 : Math.min(untilHealed, random.nextLong(4_000L << random.nextInt(10)));
+    }
+
+    /** Returns a delay that lets the followers overtake their leader, but is too short to depose it. */
+    private long leaderStallMicros() {
+        long untilHealed = Simulation.FAULTS_MICROS - simulation.scheduler.nowMicros();
+        boolean stalls =
+                untilHealed > 0 && leaderStallShare > 0 && server.isLeader() && random.nextDouble() < leaderStallShare;
+        return stalls
+                ? Math.min(untilHealed, random.nextLong(1_000L * simulation.faults.timeouts.electionMillisMin()))
+                : 0;
     }
 
     void blockingWrite() {

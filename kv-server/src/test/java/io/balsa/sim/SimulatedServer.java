@@ -248,6 +248,9 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         simulation.trace.add(() -> id + " crashes: " + reason);
         process = null;
         flushes.crash();
+        if (ended.state.lastApplied() > Math.max(disk.last().index(), installed.index())) {
+            simulation.count("crash ahead of the disk");
+        }
         memory = ended.state.memory().crash();
         diverged = durablyDiverged;
         simulation.crashed(this);
@@ -293,7 +296,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
      */
     boolean crashWithIndexAhead() {
         Incarnation running = process;
-        if (running == null) {
+        if (running == null || running.state.awaitsLog()) {
             return false;
         }
         MemoryState inconsistent = running.state.memory().crashWithIndexAhead();
@@ -311,10 +314,12 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     }
 
     /**
-     * Makes the applied state durable, unless an entry is partly applied. The production state follows the same rule.
+     * Makes the applied state durable, unless an entry is partly applied or not logged. The production state follows the same rules.
      */
     void checkpoint() {
-        if (process != null && !process.machine.isApplying()) {
+        if (process != null && process.state.awaitsLog()) {
+            simulation.count("checkpoint waited for the log");
+        } else if (process != null && !process.machine.isApplying()) {
             durablyDiverged = diverged;
             if (process.state.durableIndex() < process.state.lastApplied()) {
                 process.state.memory().checkpoint();

@@ -16,6 +16,7 @@ final class SimulatedState implements State {
     private final AppliedHook hook;
     private final BooleanSupplier toleratesLoss;
     private final Runnable writeLost;
+    private long loggedIndex = Long.MAX_VALUE;
     private boolean full;
     private boolean isLossPending;
     private boolean isDroppingWrite;
@@ -96,6 +97,16 @@ final class SimulatedState implements State {
             writeLost.run();
         }
         hook.applied(index);
+    }
+
+    @Override
+    public void limitCheckpoints(long loggedIndex) {
+        this.loggedIndex = loggedIndex;
+    }
+
+    /** Returns whether the Raft loop's limit rules out a checkpoint now. */
+    boolean awaitsLog() {
+        return lastApplied() > loggedIndex;
     }
 
     @Override

@@ -42,6 +42,9 @@ class SimulationTest {
                         "renewal completed early",
                         "turn during a flush",
                         "flush awaited",
+                        "applied ahead of the disk",
+                        "crash ahead of the disk",
+                        "checkpoint waited for the log",
                         "flush lost in a crash",
                         "flush survived a crash",
                         "long key");

@@ -50,10 +50,15 @@ final class LogWriter {
         return flush != null;
     }
 
-    /** Returns whether the flush has taken twice as long as the previous write, within the limits that the timeouts set. */
+    /**
+     * Returns whether the flush has taken twice as long as the previous write, within the limits that the timeouts set. It
+     * gets the upper limit if the followers have committed its entries, because it then delays no write.
+     */
     boolean isOverdue() {
-        return nanoClock.getAsLong() - flushStartNanos
-                >= Math.min(overdueNanosMax, Math.max(overdueNanosMin, 2 * lastWriteNanos));
+        long limit = raft.replication().isAheadOfDisk()
+                ? overdueNanosMax
+                : Math.min(overdueNanosMax, Math.max(overdueNanosMin, 2 * lastWriteNanos));
+        return nanoClock.getAsLong() - flushStartNanos >= limit;
     }
 
     /** Returns whether the batch needs no {@link #write}, because this call or an earlier one has started a flush. */

@@ -304,6 +304,7 @@ public final class RaftLoop {
     }
 
     private void applyAndServe(Ready ready) {
+        stateMachine.storage().limitCheckpoints(storage.last().index());
         applier.apply(ready.committed());
         renewals.complete(nanoClock.getAsLong());
         admission.pacer.endTurn(stateMachine.lastApplied(), applier.isBehind());

@@ -14,6 +14,11 @@ final class Flusher implements AutoCloseable {
 
     private static final int AVERAGED_FLUSHES = 8;
 
+    /** A disk that has stalled for this long may do so again, so the next flushes must not block the caller. */
+    private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long SUSPECT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
         Thread created = new Thread(task, "balsa-flusher");
         created.setDaemon(true);
@@ -23,16 +28,18 @@ final class Flusher implements AutoCloseable {
     private final FlushMode mode;
     private final LongSupplier nanoClock;
     private long meanNanos;
+    private long suspectUntilNanos;
 
     Flusher(FlushMode mode, LongSupplier nanoClock) {
         this.mode = mode;
         this.nanoClock = nanoClock;
+        this.suspectUntilNanos = nanoClock.getAsLong();
     }
 
     /** Returns whether the next flush should use {@link #start}. Call it only between flushes. */
     boolean usesBackground() {
         return switch (mode) {
-            case ADAPTIVE -> meanNanos >= SLOW_NANOS;
+            case ADAPTIVE -> meanNanos >= SLOW_NANOS || nanoClock.getAsLong() - suspectUntilNanos < 0;
             case BLOCKING -> false;
             case BACKGROUND -> true;
         };
@@ -43,7 +50,10 @@ final class Flusher implements AutoCloseable {
         long start = nanoClock.getAsLong();
         flush.run();
         long nanos = nanoClock.getAsLong() - start;
-        // The limit keeps one spike from changing the mode.
+        if (nanos >= STALL_NANOS) {
+            suspectUntilNanos = start + nanos + SUSPECT_NANOS;
+        }
+        // The limit keeps one short spike from changing the mode.
         meanNanos += (Math.min(nanos, 3 * SLOW_NANOS) - meanNanos) / AVERAGED_FLUSHES;
         return nanos;
     }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * entry boundary ({@link #applied}). The checkpointer then writes it and its log index in one transaction. A read
  * checks the active memtable, then the flushing one, then LMDB. The flushing memtable is released only after its
  * transaction is durable, so reads return the same values before and after that moment.
+ *
+ * <p>A leader may apply entries before its log has them. The flushing memtable then waits for the log
+ * ({@link #limitCheckpoints}). Postponing the switch of memtables instead could starve checkpoints under a steady load.
  *
  * <p>Memory is bounded: if the active memtable is full while the other is still being written, {@link #hasCapacity} returns
  * false, and the caller must stop applying entries. Large values that overwrite a key are kept in the
@@ -57,8 +61,21 @@ public final class BufferedState implements State, AutoCloseable {
 
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
-    /** A checkpoint that is writing {@code table}, the flushing memtable, with the changes up to entry {@code index}. */
-    private record Flush(MemTable table, long index, Future<Checkpointer.Result> result) {}
+    /**
+     * A checkpoint of {@code table}, the flushing memtable, with the changes up to entry {@code index}.
+     *
+     * @param result null while the checkpoint waits for that entry to be durable in the log
+     */
+    private record Flush(
+            MemTable table, long index, @Nullable Future<Checkpointer.Result> result) {
+        boolean awaitsLog() {
+            return result == null;
+        }
+
+        boolean isDone() {
+            return result != null && result.isDone();
+        }
+    }
 
     private final Path directory;
     private final OpenFile openFile;
@@ -82,6 +99,7 @@ public final class BufferedState implements State, AutoCloseable {
     private MemTable active;
 
     private @Nullable Flush flush;
+    private long loggedIndex = Long.MAX_VALUE;
     private final CheckpointSchedule schedule;
     private final CheckpointDeferral deferral;
     private long changedBytes;
@@ -322,6 +340,7 @@ public final class BufferedState implements State, AutoCloseable {
     public void checkpoint() {
         checkOpen();
         Check.that(!applyingEntry, "cannot checkpoint while applying an entry");
+        Check.that(lastApplied <= loggedIndex, "cannot checkpoint entry %d before the log has it", lastApplied);
         disk.stopWaitingForSpace();
         while (flush != null || lastApplied > durableIndex()) {
             if (await(flush == null ? startFlush() : flush, Long.MAX_VALUE) == null) {
@@ -345,13 +364,28 @@ public final class BufferedState implements State, AutoCloseable {
     }
 
     private Flush submit(MemTable table, long index) {
-        return new Flush(table, index, disk.checkpoint(table, index));
+        return new Flush(table, index, index <= loggedIndex ? disk.checkpoint(table, index) : null);
+    }
+
+    @Override
+    public void limitCheckpoints(long loggedIndex) {
+        this.loggedIndex = loggedIndex;
+        if (flush != null && flush.awaitsLog()) {
+            flush = submit(flush.table(), flush.index());
+        }
+    }
+
+    /** Call it only before the memtables are discarded, because reads then miss that checkpoint's changes. */
+    private void dropCheckpointThatAwaitsLog() {
+        if (flush != null && flush.awaitsLog()) {
+            flush = null;
+        }
     }
 
     /** Completes a finished checkpoint, if any: updates the key index and releases the flushing memtable. */
     private void completeCheckpoint() {
         Flush running = flush;
-        if (running == null || !running.result().isDone()) {
+        if (running == null || !running.isDone()) {
             return;
         }
         Checkpointer.Result result = await(running, 0);
@@ -377,7 +411,7 @@ public final class BufferedState implements State, AutoCloseable {
     /** Waits for a checkpoint and returns its result. Returns null after a timeout or an interrupt. */
     private static Checkpointer.@Nullable Result await(Flush running, long timeoutMillis) {
         try {
-            return running.result().get(timeoutMillis, TimeUnit.MILLISECONDS);
+            return Objects.requireNonNull(running.result()).get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             return null;
         } catch (InterruptedException interrupted) {
@@ -458,6 +492,7 @@ public final class BufferedState implements State, AutoCloseable {
         Check.that(!disk.isBeingRead() && !applyingEntry, "cannot replace the state while applying an entry");
         Check.that(lastIncluded.index() > lastApplied, "the state goes back from %d to %s", lastApplied, lastIncluded);
         disk.stopWaitingForSpace();
+        dropCheckpointThatAwaitsLog();
         if (!closeDisk(flush == null || await(flush, CLOSE_MILLIS_MAX) != null)) {
             throw new StorageException(replaced + ": cannot install a snapshot because a checkpoint has not finished");
         }
@@ -566,8 +601,8 @@ public final class BufferedState implements State, AutoCloseable {
 
     /**
      * Writes a final checkpoint, so that the next start has no entries to replay, and closes the files. If the disk is
-     * too slow, it stops waiting after about 20 seconds, and the next start replays the log. A second call does
-     * nothing.
+     * too slow, it stops waiting after about 20 seconds, and the next start replays the log. A state that is ahead of
+     * the log is not written. A second call does nothing.
      *
      * @throws StorageException if a checkpoint failed; the state is closed nevertheless
      */
@@ -578,6 +613,7 @@ public final class BufferedState implements State, AutoCloseable {
         }
         Check.that(!disk.isBeingRead(), "the state must not be closed while it is scanned");
         disk.stopWaitingForSpace();
+        dropCheckpointThatAwaitsLog();
         if (abandoned) {
             closed = true;
             closeDisk(flush == null || finishesInTime(flush));
@@ -586,7 +622,7 @@ public final class BufferedState implements State, AutoCloseable {
         try {
             boolean idle = flush == null || await(flush, CLOSE_MILLIS_MAX) != null;
             completeCheckpoint();
-            if (idle && flush == null && !applyingEntry && lastApplied > durableIndex()) {
+            if (idle && flush == null && !applyingEntry && lastApplied > durableIndex() && lastApplied <= loggedIndex) {
                 await(startFlush(), CLOSE_MILLIS_MAX);
             }
         } finally {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BackgroundFlushTest {
     private static final NodeId SELF = new NodeId(1);
     private static final NodeId PEER = new NodeId(2);
+    private static final NodeId THIRD = new NodeId(3);
     private static final Key KEY = Key.of("key");
     private static final ByteBuffer PUT =
             CommandCodec.encode(new Command.Put(KEY, ByteBuffer.allocate(1), Precondition.NONE, false));
@@ -51,6 +52,8 @@ final class BackgroundFlushTest {
         }
     };
     private long nowMillis;
+    private boolean isThirdDown;
+    private boolean hasThirdLostItsLog;
     private final RaftLoop loop = TestLoop.of(
             new KvStateMachine(new MemoryState()),
             log,
@@ -60,12 +63,21 @@ final class BackgroundFlushTest {
             () -> nowMillis * 1_000_000,
             SELF,
             PEER,
-            new NodeId(3));
+            THIRD);
 
     /** Records a message, and responds to it as a peer with an instant disk. */
     private void sent(Envelope envelope) {
         Message message = envelope.message();
-        if (message instanceof Message.AppendEntriesReply reply) {
+        if (message instanceof Message.LogLost) {
+            events.add("reported the loss");
+        } else if (message instanceof Message.AppendEntries append
+                && hasThirdLostItsLog
+                && envelope.to().equals(THIRD)) {
+            respond(
+                    envelope,
+                    new Message.AppendEntriesReply(
+                            append.term(), false, 0, append.prevLog().index(), EntryId.NONE, append.round()));
+        } else if (message instanceof Message.AppendEntriesReply reply) {
             events.add("acknowledged " + reply.matchIndex() + " in round " + reply.round());
         } else if (message instanceof Message.AppendEntries append) {
             long last = append.prevLog().index() + append.entries().size();
@@ -85,7 +97,9 @@ final class BackgroundFlushTest {
     }
 
     private void respond(Envelope request, Message response) {
-        responses.add(new Envelope(request.to(), SELF, response));
+        if (!(isThirdDown && request.to().equals(THIRD))) {
+            responses.add(new Envelope(request.to(), SELF, response));
+        }
     }
 
     /** Runs the loop until it is idle, and returns what it did. */
@@ -128,8 +142,15 @@ final class BackgroundFlushTest {
     }
 
     private Input put() {
+        return put(1);
+    }
+
+    private Input put(int valueBytes) {
+        Command put = new Command.Put(KEY, ByteBuffer.allocate(valueBytes), Precondition.NONE, false);
         return node -> node.write(
-                PUT.duplicate(), 1_000, result -> events.add("applied " + ((WriteResult.Applied) result).index()));
+                CommandCodec.encode(put),
+                1_000,
+                result -> events.add("applied " + ((WriteResult.Applied) result).index()));
     }
 
     private Input get(Consistency consistency) {
@@ -142,8 +163,74 @@ final class BackgroundFlushTest {
     }
 
     @Test
-    void leaderServesReadsAndReplicatesDuringItsFlush() {
+    void leaderAppliesWhatBothFollowersHaveFlushed() {
         lead();
+        assertThat(run(put())).containsExactly("sent 2", "applied 2");
+        assertThat(run(put())).containsExactly("sent 3", "applied 3");
+        for (Consistency consistency : Consistency.values()) {
+            assertThat(run(get(consistency))).containsExactly("read revision 2");
+        }
+        assertThat(endFlush()).containsExactly("stored 2");
+        assertThat(endFlush()).containsExactly("stored 3");
+    }
+
+    @Test
+    void commitsWaitForALeaderWhoseDiskIsFarBehind() {
+        lead();
+        run(put());
+        assertThat(run(put(600 << 10))).containsExactly("sent 3", "applied 3");
+        assertThat(run(put(600 << 10))).containsExactly("sent 4");
+        assertThat(endFlush()).containsExactly("stored 2");
+        assertThat(endFlush()).containsExactly("stored 4", "applied 4");
+        assertThat(run(put())).containsExactly("sent 5", "applied 5");
+    }
+
+    @Test
+    void leaderThatIsAheadOfItsDiskWaitsForItAfterAnElectionTimeout() {
+        lead();
+        run(put());
+        nowMillis += 149;
+        assertThat(run(put())).containsExactly("sent 3", "applied 3");
+        nowMillis++;
+        assertThat(run()).containsExactly("stored 2");
+    }
+
+    @Test
+    void failedFlushEndsTheLoopOfALeaderThatDidNotNeedIt() {
+        lead();
+        assertThat(run(put())).contains("applied 2");
+        log.failure = new StorageException("I/O error");
+        assertThatThrownBy(this::endFlush).isSameAs(log.failure);
+    }
+
+    @Test
+    void leaderStoresWhatItHasAppliedWhenItStepsDown() {
+        lead();
+        run(put());
+        run(put());
+        while (loop.status().isLeader()) {
+            loop.turn(List.of(RaftLoop::tick)); // Delivers no responses.
+        }
+        assertThat(log.last().index()).isEqualTo(3);
+    }
+
+    @Test
+    void leaderStoresItsCopyBeforeAFollowerGivesUpItsStore() {
+        lead();
+        run(put());
+        run(put());
+        hasThirdLostItsLog = true;
+        List<String> all = IntStream.range(0, 3 * loop.heartbeatTicks)
+                .boxed()
+                .flatMap(tick -> run(RaftLoop::tick).stream())
+                .toList();
+        assertThat(all).startsWith("stored 2", "stored 3", "reported the loss");
+    }
+
+    @Test
+    void leaderWithOneFollowerServesReadsButCommitsOnlyAfterItsFlush() {
+        lead();
+        isThirdDown = true;
         assertThat(run(put())).containsExactly("sent 2");
         assertThat(run(put())).containsExactly("sent 3");
         for (Consistency consistency : Consistency.values()) {
@@ -192,6 +279,7 @@ final class BackgroundFlushTest {
     @CsvSource({"2, 100", "60, 120", "5000, 150"})
     void loopWaitsForAnOverdueFlush(long previousMillis, long overdueMillis) {
         lead();
+        isThirdDown = true;
         run(put());
         log.flushNanos = previousMillis * 1_000_000;
         endFlush();

@@ -104,7 +104,7 @@ final class BackgroundAppendTest {
     }
 
     @Test
-    void onlyLastingSlownessMovesFlushesToTheBackground() {
+    void lastingSlownessMovesFlushesToTheBackgroundButAShortSpikeDoesNot() {
         Runnable slowFlush = () -> nowMillis += 3;
         try (Flusher flusher = flusher()) {
             flusher.run(slowFlush);
@@ -116,6 +116,18 @@ final class BackgroundAppendTest {
             for (int i = 0; i < 50; i++) {
                 flusher.run(() -> {});
             }
+            assertThat(flusher.usesBackground()).isFalse();
+        }
+    }
+
+    @Test
+    void oneStallMovesFlushesToTheBackgroundForAMinute() {
+        try (Flusher flusher = flusher()) {
+            flusher.run(() -> nowMillis += 50);
+            nowMillis += 59_999;
+            flusher.run(() -> {});
+            assertThat(flusher.usesBackground()).isTrue();
+            nowMillis++;
             assertThat(flusher.usesBackground()).isFalse();
         }
     }
