@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
                     + " directory, after the permanent loss of a majority.",
             "Stop the server first. Writes that are missing from this directory are lost, and"
                     + " uncommitted writes in its log become committed. Choose the directory whose last"
-                    + " log entry has the highest term, then the highest index. The new cluster gets a"
+                    + " log entry has the highest term, then the highest index. That need not be the last leader's."
+                    + " The new cluster gets a"
                     + " new id, so servers of the old cluster cannot connect to it.",
             "The command uses the newest copy in the directory, even if that is damaged or quarantined."
                     + " It then works on a duplicate, and keeps the original.",
@@ -144,6 +145,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         out.println("Recover the server whose newest copy has the highest term, then the highest entry."
                 + " If a term is unknown, compare only the entries.");
+        out.println("Compare all surviving servers: even the last leader may lack acknowledged writes.");
         out.println("Nothing was changed. Run again with --yes to create a new single-server cluster."
                 + " That removes locks, leases and keys with a TTL, and raises the revision.");
     }

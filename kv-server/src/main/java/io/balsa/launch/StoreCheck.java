@@ -69,7 +69,8 @@ final class StoreCheck {
                 directory.toString(),
                 String.join(" ", problems) + " The newest copy, " + newest.path() + ", " + newest.describe(),
                 "Delete nothing. If files were only moved, put them back. If the other servers can elect a leader, start this one. Otherwise compare"
-                        + " all servers with this dry run: balsa recover --data-dir " + directory
+                        + " all servers, because even the last leader may lack acknowledged writes."
+                        + " Use this dry run: balsa recover --data-dir " + directory
                         + " --raft HOST:PORT"));
     }
 }

@@ -86,7 +86,7 @@ final class QuarantineAdviceTest {
         IncompleteMarker.RECOVER.set(n1.data);
         Files.write(n1.data.resolve("state/data.mdb"), Arrays.copyOf(state, 10_000));
         PrintedCommand recover = found.command("balsa recover").with("HOST:PORT", n1.raft);
-        assertThat(operator.follow(recover)).contains("Nothing was changed");
+        assertThat(operator.follow(recover)).contains("Nothing was changed", "even the last leader may lack");
         operator.follow(recover, "--yes");
 
         n1.start();
