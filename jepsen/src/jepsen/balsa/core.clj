@@ -222,7 +222,7 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :etcd :jar :lasting :flush-delay :seed :cut-short]))
+                                                   :via :etcd :jar :lasting :flush-delay :flush-stalls :seed :cut-short]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults or --flush-delay use it,
-  because it needs a C compiler."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults, --flush-delay or
+  --flush-stalls use it, because it needs a C compiler."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)
@@ -11,6 +11,10 @@
 (def faults
   "The faults that affect flushes."
   #{:slow-disk :hung-disk})
+
+(def ^:private stall
+  "Long enough for the followers to overtake their leader, but too short for it to fall silent."
+  (Duration/ofMillis 200))
 
 (defn unavailable
   "Returns why this machine cannot delay flushes, or nil."
@@ -24,8 +28,8 @@
 
 (defn reset-delay!
   "Sets a node's disk to its speed without faults."
-  [{:keys [flush-delay] :as test} node]
-  (.delay (disk test node) (Duration/ofMillis (or flush-delay 0))))
+  [{:keys [flush-delay flush-stalls] :as test} node]
+  (.delay (disk test node) (Duration/ofMillis (or flush-delay 0)) stall (int (or flush-stalls 0))))
 
 (defn impaired
   "Returns a map from each node with an impaired disk to its fault."

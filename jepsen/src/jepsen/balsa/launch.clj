@@ -42,7 +42,7 @@
 
 (defn server
   "A node's place on disk and on the network; the process is not started yet."
-  ^ServerProcess [{:keys [dir etcd-ports faults flush-delay server-args via] :as test} net node arguments]
+  ^ServerProcess [{:keys [dir etcd-ports faults flush-delay flush-stalls server-args via] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
         java (cond->> (jvm/command test)
                (:clock faults) (clock/command test node))
@@ -61,7 +61,7 @@
                           server-args)
         process (ServerProcess. node http (net/command net node java) arguments
                                 (.toPath (io/file dir (str node ".log"))))]
-    (when (or flush-delay (some flushes/faults (keys faults)))
+    (when (or flush-delay flush-stalls (some flushes/faults (keys faults)))
       (.useDisk process (flushes/disk test node)))
     process))
 

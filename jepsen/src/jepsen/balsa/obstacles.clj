@@ -24,7 +24,7 @@
 
 (defn obstacle
   "Why a test with this network and these faults cannot run here; nil when it can."
-  [{:keys [etcd flush-delay net nemesis via]}]
+  [{:keys [etcd flush-delay flush-stalls net nemesis via]}]
   (let [fault? (set nemesis)]
     (cond
       (and (= "netns" net) (not (and (root?) (commands? "ip" "nft"))))
@@ -45,5 +45,5 @@
       (and (fault? :power) (not (and (root?) (commands? "losetup" "mkfs.ext4" "perl") (loop-devices?))))
       "the power of disks fails for root only, with losetup, mkfs.ext4, perl and a free loop device"
 
-      (or flush-delay (some flushes/faults nemesis))
+      (or flush-delay flush-stalls (some flushes/faults nemesis))
       (if etcd "slow and hung disks are available only for Balsa" (flushes/unavailable)))))

@@ -3,6 +3,7 @@
  *
  * Executes COMMAND with the same process ID, and delays each of its flushes by the number of milliseconds in
  * CONTROL_FILE. The file may change at any time, which also affects waiting flushes. A missing file means no delay.
+ * Two more numbers may follow: the milliseconds of an additional stall, and the percentage of flushes that it hits at random.
  *
  * A seccomp filter passes the system calls to a supervisor process, which lets them continue when they are due and
  * exits with the command. Unlike LD_PRELOAD, this also works for Go programs. It needs Linux 5.19, but no privileges.
@@ -18,9 +19,11 @@
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -44,16 +47,16 @@ static double now_millis(void) {
     return now.tv_sec * 1e3 + now.tv_nsec / 1e6;
 }
 
-/* Returns the number that the format matches at the start of the file, or 0. */
-static unsigned long read_number(const char *path, const char *format) {
-    unsigned long number = 0;
+/* Like fscanf, but leaves the values unchanged if the file is missing. */
+static void scan_file(const char *path, const char *format, ...) {
     FILE *file = fopen(path, "r");
-    if (file == NULL) {
-        return 0;
+    if (file != NULL) {
+        va_list values;
+        va_start(values, format);
+        vfscanf(file, format, values);
+        va_end(values);
+        fclose(file);
     }
-    int matched = fscanf(file, format, &number);
-    fclose(file);
-    return matched == 1 ? number : 0;
 }
 
 static bool is_flush(const struct seccomp_notif *call) {
@@ -62,7 +65,9 @@ static bool is_flush(const struct seccomp_notif *call) {
     }
     char path[64];
     snprintf(path, sizeof path, "/proc/%u/fdinfo/%d", call->pid, (int) call->data.args[0]);
-    return read_number(path, "pos: %*s flags: %lo") & O_DSYNC;
+    unsigned long flags = 0;
+    scan_file(path, "pos: %*s flags: %lo", &flags);
+    return flags & O_DSYNC;
 }
 
 static void release(int listener, __u64 id) {
@@ -77,29 +82,42 @@ static void supervise(int listener, const char *control) {
     struct {
         __u64 id;
         double since;
+        bool stalls;
     } waiting[WAITING_MAX];
     int count = 0;
     int timeout = -1;
+    srandom(getpid());
     for (;;) {
         struct pollfd ready = {.fd = listener, .events = count < WAITING_MAX ? POLLIN : 0};
         if (poll(&ready, 1, timeout) > 0 && ready.revents & POLLHUP) {
             return;
         }
-        unsigned long delay = read_number(control, "%lu");
+        unsigned long delay = 0, stall = 0, percent = 0;
+        scan_file(control, "%lu %lu %lu", &delay, &stall, &percent);
         struct seccomp_notif call = {0};
         if (ready.revents & POLLIN && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
-            if (delay > 0 && is_flush(&call)) {
+            bool stalls = (unsigned long) random() % 100 < percent;
+            if ((delay > 0 || stalls) && is_flush(&call)) {
+                waiting[count].stalls = stalls;
                 waiting[count].id = call.id;
                 waiting[count++].since = now_millis();
             } else {
                 release(listener, call.id);
             }
         }
-        while (count > 0 && waiting[0].since + delay <= now_millis()) {
-            release(listener, waiting[0].id);
-            memmove(waiting, waiting + 1, --count * sizeof waiting[0]);
+        int kept = 0;
+        bool is_one_due_soon = false;
+        for (int i = 0; i < count; i++) {
+            double left = waiting[i].since + delay + (waiting[i].stalls ? stall : 0) - now_millis();
+            if (left <= 0) {
+                release(listener, waiting[i].id);
+            } else {
+                waiting[kept++] = waiting[i];
+                is_one_due_soon |= left <= REREAD_MILLIS;
+            }
         }
-        timeout = count == 0 ? -1 : waiting[0].since + delay - now_millis() > REREAD_MILLIS ? REREAD_MILLIS : 1;
+        count = kept;
+        timeout = count == 0 ? -1 : is_one_due_soon ? 1 : REREAD_MILLIS;
     }
 }
 

@@ -83,6 +83,16 @@ class SlowDiskInjectionTest {
     }
 
     @Test
+    void stallHitsOnlyItsShareOfTheFlushes() throws IOException {
+        disk.delay(Duration.ZERO, Duration.ofDays(1), 0);
+        run("fsync");
+        disk.delay(Duration.ZERO, Duration.ofDays(1), 100);
+        startBlockedFlush();
+        disk.heal();
+        assertThat(process.inputReader(UTF_8).readLine()).isEqualTo("fsync");
+    }
+
+    @Test
     void hungDiskBlocksOnlyFlushesUntilHealed() throws IOException {
         disk.hang();
         run("write");

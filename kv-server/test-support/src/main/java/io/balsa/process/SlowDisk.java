@@ -47,10 +47,15 @@ public final class SlowDisk {
     }
 
     /** Adds this time to every flush, including those that are waiting. The setting outlasts restarts. */
-    public synchronized void delay(Duration extra) {
+    public void delay(Duration extra) {
+        delay(extra, Duration.ZERO, 0);
+    }
+
+    /** Like {@link #delay(Duration)}, and also adds {@code stall} to a random {@code stallPercent} of the flushes. */
+    public synchronized void delay(Duration extra, Duration stall, int stallPercent) {
         try {
             Path next = control.resolveSibling(control.getFileName() + ".next");
-            Files.writeString(next, Long.toString(extra.toMillis()));
+            Files.writeString(next, extra.toMillis() + " " + stall.toMillis() + " " + stallPercent);
             Files.move(next, control, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
