@@ -102,8 +102,8 @@ public final class ServerProcess {
         return http;
     }
 
-    /** Runs the server on this disk from its next start on. */
-    public void useDisk(SlowDisk disk) {
+    /** Runs the server on this disk from its next start on, or without delays if it is null. */
+    public void useDisk(@Nullable SlowDisk disk) {
         this.disk = disk;
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.tools.faults;
 
 import io.balsa.process.Ports;
+import io.balsa.process.SlowDisk;
 import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.History;
 import io.balsa.testkit.KvHttp;
@@ -126,6 +127,11 @@ final class Cluster implements AutoCloseable {
 
     LoopDisk disk(ServerProcess server) {
         return Objects.requireNonNull(disks.get(server));
+    }
+
+    /** Returns a handle that can delay the server's flushes. Its control file is not on the server's disk. */
+    SlowDisk slowDisk(ServerProcess server) {
+        return new SlowDisk(Objects.requireNonNull(logs.get(server)).resolveSibling(server.id() + ".delay"));
     }
 
     /** Returns the server's output across all of its restarts. */

@@ -35,6 +35,7 @@ interface Scenario {
         return List.of(
                 new PowerCutOfOne(),
                 new PowerCutOfAll(),
+                new PowerCutAheadOfDisk(),
                 new UnresponsiveLeader(UnresponsiveLeader.Cause.PAUSED),
                 new UnresponsiveLeader(UnresponsiveLeader.Cause.FROZEN),
                 new FailingDisk(FailingDisk.Cause.IO_ERROR),
