@@ -15,9 +15,11 @@ record Analysis(Trial trial) {
     /** The recovery time if there was no recovery while the fault lasted. */
     static final double NEVER = Double.POSITIVE_INFINITY;
 
+    static final double TOLERATED_FACTOR = 2;
+
     private static final int WINDOW_SECONDS = 2;
     private static final int STEPS_PER_SECOND = 10;
-    private static final double TOLERATED_FACTOR = 2;
+    private static final double DELAYED_MILLIS = 50;
     private static final double TOLERATED_STALENESS_MILLIS = 500;
     /** Several sampling periods. A cache that is stale this close to the end has not recovered. */
     private static final double END_SECONDS = 0.3;
@@ -28,6 +30,19 @@ record Analysis(Trial trial) {
 
     double faultMedian(Series series) {
         return median(duringFault(series));
+    }
+
+    /** Returns the median of the calls that started during the fault, and before any handover. */
+    double medianBeforeHandover(Series series) {
+        return median(duringFault(series).filter(sample -> sample.seconds() < trial.handoverSeconds()));
+    }
+
+    /** Returns the share of the calls during the fault that took longer than 50 ms. */
+    double delayedPercent(Series series) {
+        return duringFault(series)
+                .mapToInt(sample -> sample.effectiveMillis() > DELAYED_MILLIS ? 100 : 0)
+                .average()
+                .orElse(Double.NaN);
     }
 
     /** Returns the 90th percentile of the last window. Unlike a median, it shows calls that still go to a slow server. */

@@ -34,11 +34,15 @@ final class Experiment implements AutoCloseable {
     private static final int WARM_UP_ROUNDS_MIN = 200;
     private static final double SETTLE_SECONDS = 0.5;
     private static final double HEALTHY_SECONDS = 2.5;
+    private static final int STALL_PERCENT = 1;
+    private static final long LEADER_POLL_MILLIS = 100;
     private static final Load FULL_LOAD =
             new Load(Workload.named("put"), 256, 10_000, Duration.ZERO, Duration.ZERO, StoreClient.TIMEOUT);
 
     /** A measured system. {@code name} and {@code setup} identify it in the report. */
     record Subject(String name, String setup, ServerKind servers, StoreClient.Factory clients) {}
+
+    private record Measurement(List<Sample> samples, double handoverSeconds) {}
 
     private final Subject subject;
     private final Fault fault;
@@ -63,7 +67,7 @@ final class Experiment implements AutoCloseable {
         startClients(LONG_TTL);
         Leadership before = StoreClient.retry(clients.get(0)::leadership);
         warmUp(warmUp);
-        List<Sample> samples = measure(seconds);
+        Measurement measured = measure(seconds);
         long shortLocksLost = StoreClient.lostLocks(clients.subList(0, NODES));
         long longLocksLost = StoreClient.lostLocks(clients.subList(NODES, clients.size()));
         Leadership after = StoreClient.retry(clients.get(0)::leadership);
@@ -72,7 +76,15 @@ final class Experiment implements AutoCloseable {
                 longLocksLost,
                 after.changes() - before.changes(),
                 after.transfers() - before.transfers());
-        return new Trial(subject.name(), subject.setup(), fault, seconds, counts, fullLoadPuts.sum(), samples);
+        return new Trial(
+                subject.name(),
+                subject.setup(),
+                fault,
+                seconds,
+                counts,
+                measured.handoverSeconds(),
+                fullLoadPuts.sum(),
+                measured.samples());
     }
 
     /** Starts one client per server, with that server as its first endpoint. */
@@ -99,20 +111,37 @@ final class Experiment implements AutoCloseable {
         }
     }
 
-    private List<Sample> measure(int seconds) throws Exception {
+    private Measurement measure(int seconds) throws Exception {
         try (LightLoad load = new LightLoad(clients)) {
             load.await(0, SETTLE_SECONDS + HEALTHY_SECONDS);
             int leader = cluster.awaitLeader();
             double start = load.seconds();
             Runnable heal = inject(leader);
             try {
-                return load.await(start - HEALTHY_SECONDS, start + seconds).stream()
+                double handover = fault.scope == Fault.Scope.LEADER
+                        ? awaitSuccessor(leader, load, start + seconds) - start
+                        : Analysis.NEVER;
+                List<Sample> samples = load.await(start - HEALTHY_SECONDS, start + seconds).stream()
                         .map(sample -> sample.relativeTo(start))
                         .toList();
+                return new Measurement(samples, handover);
             } finally {
                 heal.run();
             }
         }
+    }
+
+    /** Returns the load's time at which another server leads, or {@link Analysis#NEVER}. */
+    private double awaitSuccessor(int leader, LightLoad load, double endSeconds) throws InterruptedException {
+        List<Address> followers = new ArrayList<>(cluster.addresses());
+        followers.remove(leader);
+        while (load.seconds() < endSeconds) {
+            if (followers.stream().anyMatch(subject.servers()::isLeader)) {
+                return load.seconds();
+            }
+            Thread.sleep(LEADER_POLL_MILLIS);
+        }
+        return Analysis.NEVER;
     }
 
     /** Starts the fault, and returns the action that ends it. */
@@ -129,6 +158,10 @@ final class Experiment implements AutoCloseable {
                 yield follower::heal;
             }
             case ALL_150, ALL_400 -> delay(disks);
+            case RANDOM_STALLS -> {
+                disks.forEach(disk -> disk.delay(Duration.ZERO, fault.flushDelay, STALL_PERCENT));
+                yield () -> disks.forEach(SlowDisk::heal);
+            }
             case FULL_LOAD -> saturate();
         };
     }

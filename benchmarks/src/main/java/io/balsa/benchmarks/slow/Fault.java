@@ -13,6 +13,7 @@ enum Fault {
     FOLLOWER_HUNG(Scope.FOLLOWER, 0, "One follower's disk hung"),
     ALL_150(Scope.ALL, 150, "All flushes +150 ms"),
     ALL_400(Scope.ALL, 400, "All flushes +400 ms"),
+    RANDOM_STALLS(Scope.RANDOM, 200, "1% of all flushes +200 ms"),
     FULL_LOAD(Scope.NONE, 0, "Full load without a fault");
 
     /** The faulty servers, which determine the default duration and the targets. */
@@ -21,6 +22,8 @@ enum Fault {
         FOLLOWER(10),
         /** Lasts long enough for a 15 s lock to expire. */
         ALL(16),
+        /** Lasts for about 50 stalls of each server. */
+        RANDOM(100),
         NONE(600);
 
         final int seconds;

@@ -49,7 +49,7 @@ final class SlowReport {
         }
         Files.writeString(
                 file,
-                "# Slow and hung servers\n\nPairs of times are for puts / gets. `benchmarks/README.md` defines the columns and targets.\n\n"
+                "# Slow and hung servers\n\nPairs of times and shares are for puts / gets. `benchmarks/README.md` defines the columns and targets.\n\n"
                         + summary + sections + "\n## Setup\n\n" + setups());
     }
 
@@ -74,6 +74,9 @@ final class SlowReport {
                 "healthy ms",
                 "fault ms",
                 "final p90 ms",
+                "delayed %",
+                "handover s",
+                "before handover ms",
                 "recovery s",
                 "failed / unknown",
                 "5 s / 15 s locks lost",
@@ -99,6 +102,9 @@ final class SlowReport {
                 putsAndGets(analysis::healthyMedian),
                 putsAndGets(analysis::faultMedian),
                 putsAndGets(analysis::finalP90),
+                putsAndGets(analysis::delayedPercent),
+                number(trial.handoverSeconds()),
+                putsAndGets(analysis::medianBeforeHandover),
                 putsAndGets(analysis::recoverySeconds),
                 analysis.calls(Outcome.FAILED) + " / " + analysis.calls(Outcome.UNKNOWN),
                 counts.shortLocksLost() + " / " + counts.longLocksLost(),

@@ -59,7 +59,10 @@ public final class SlowServers implements Callable<Integer> {
     @Option(names = "--runs", defaultValue = "1", description = "Runs per system and fault; 0 only writes the report.")
     private int runs;
 
-    @Option(names = "--seconds", description = "Duration of each fault. Default: 10; 16 for all-*; 600 for full-load.")
+    @Option(
+            names = "--seconds",
+            description =
+                    "Duration of each fault. Default: 10; 16 for all-*; 100 for random-stalls; 600 for full-load.")
     private @Nullable Integer seconds;
 
     @Option(names = "--warm-up", defaultValue = "2", description = "Seconds of warm-up for each cluster.")

@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param setup one line that describes the servers and the machine
  * @param seconds the duration of the fault
+ * @param handoverSeconds the time until another server led instead of a faulty leader, or {@link Analysis#NEVER}
  * @param fullLoadPuts the number of successful puts that {@link Fault#FULL_LOAD} added
  */
 record Trial(
@@ -16,5 +17,6 @@ record Trial(
         Fault fault,
         int seconds,
         Counts counts,
+        double handoverSeconds,
         long fullLoadPuts,
         List<Sample> samples) {}

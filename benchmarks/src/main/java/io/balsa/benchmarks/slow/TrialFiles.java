@@ -29,6 +29,7 @@ final class TrialFiles {
                 "# longLocksLost=" + trial.counts().longLocksLost(),
                 "# leaderChanges=" + trial.counts().leaderChanges(),
                 "# transfers=" + trial.counts().transfers(),
+                "# handoverSeconds=" + trial.handoverSeconds(),
                 "# fullLoadPuts=" + trial.fullLoadPuts(),
                 HEADER));
         for (Sample sample : trial.samples()) {
@@ -74,6 +75,7 @@ final class TrialFiles {
                         Long.parseLong(field(lines, "longLocksLost")),
                         Long.parseLong(field(lines, "leaderChanges")),
                         Long.parseLong(field(lines, "transfers"))),
+                Double.parseDouble(field(lines, "handoverSeconds")),
                 Long.parseLong(field(lines, "fullLoadPuts")),
                 lines.stream()
                         .skip(lines.indexOf(HEADER) + 1L)

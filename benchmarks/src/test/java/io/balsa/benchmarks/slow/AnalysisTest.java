@@ -98,6 +98,29 @@ class AnalysisTest {
     }
 
     @Test
+    void latencyBeforeTheHandoverIsSeparateFromTheRecovery() {
+        Analysis analysis = analysis(samples(Series.PUT, 0, slowBetween(2, 9)));
+        assertThat(analysis.medianBeforeHandover(Series.PUT)).isEqualTo(2);
+        assertThat(analysis.faultMedian(Series.PUT)).isEqualTo(800);
+        assertThat(new SlowReport(List.of())
+                        .verdict(analysis(samples(Series.PUT, 0, slowBetween(0, 2)))
+                                .trial()))
+                .contains("missed: puts fast before the handover")
+                .doesNotContain("puts recover");
+    }
+
+    @Test
+    void randomStallsMayDelayAThirdAsManyPutsAsInEtcd() {
+        Trial etcd = trial("etcd", Fault.RANDOM_STALLS, NOTHING, slowBetween(-1, 1));
+        assertThat(new Analysis(etcd).delayedPercent(Series.PUT)).isEqualTo(10);
+        SlowReport report = new SlowReport(List.of(etcd));
+        assertThat(report.verdict(trial("balsa", Fault.RANDOM_STALLS, NOTHING, slowBetween(0, 0.3))))
+                .isEqualTo("met");
+        assertThat(report.verdict(trial("balsa", Fault.RANDOM_STALLS, NOTHING, slowBetween(0, 0.4))))
+                .startsWith("missed: a third");
+    }
+
+    @Test
     void storedTrialsMergeIntoOneReport(@TempDir Path directory) throws IOException {
         Trial balsa = trial("balsa", Fault.LEADER_400, new Counts(0, 1, 3, 2), slowBetween(0, 3));
         Trial etcd = trial("etcd", Fault.LEADER_400, NOTHING, slowBetween(0, 10));
@@ -129,13 +152,13 @@ class AnalysisTest {
     }
 
     private static Analysis analysis(Stream<Sample> samples) {
-        return new Analysis(new Trial("balsa", "", Fault.LEADER_400, 10, NOTHING, 0, samples.toList()));
+        return new Analysis(new Trial("balsa", "", Fault.LEADER_400, 10, NOTHING, 2, 0, samples.toList()));
     }
 
     private static Trial trial(String system, Fault fault, Counts counts, DoubleUnaryOperator millis) {
         List<Sample> samples = Stream.of(Series.values())
                 .flatMap(series -> samples(series, 0, millis))
                 .toList();
-        return new Trial(system, "1.0 -Dflag=a,b", fault, 10, counts, 0, samples);
+        return new Trial(system, "1.0 -Dflag=a,b", fault, 10, counts, Analysis.NEVER, 0, samples);
     }
 }
