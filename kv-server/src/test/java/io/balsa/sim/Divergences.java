@@ -4,8 +4,10 @@ import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeId;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -24,6 +26,9 @@ final class Divergences {
 
     /** The servers named by an alarm without a majority hash since they last diverged. */
     private final Set<NodeId> disputed = new HashSet<>();
+
+    /** The server that first lost each write, by log index. */
+    private final Map<Long, NodeId> lostWrites = new HashMap<>();
 
     Divergences(Simulation simulation, SplittableRandom random) {
         this.simulation = simulation;
@@ -50,6 +55,16 @@ final class Divergences {
         } else if (chosen.crashWithIndexAhead()) {
             simulation.scheduler.in(random.nextLong(500_000), simulation::startAll);
         }
+    }
+
+    /**
+     * Returns whether the server may lose the write that it is applying, and if so, rules that out for all others. A crash
+     * repairs a server, but its reported hash remains, and could form a majority with an equally wrong one.
+     */
+    boolean claimLostWrite(SimulatedServer server) {
+        long index = Recovery.running(server).state.lastApplied() + 1;
+        return simulation.toleratesLossOf(server)
+                && lostWrites.computeIfAbsent(index, first -> server.id).equals(server.id);
     }
 
     void recordDivergence(SimulatedServer server) {

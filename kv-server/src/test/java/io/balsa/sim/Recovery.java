@@ -361,8 +361,13 @@ final class Recovery {
         long applied = leastApplied();
         long mostArrived = 0;
         int noProgressSeconds = 0;
+        boolean mayRestart = true;
         while (applied < lastLogIndex()) {
             long arrived = snapshotBytesArrived();
+            if (arrived < mostArrived && mayRestart) {
+                mayRestart = false; // The clients' last writes may have compacted the log past a snapshot in transit.
+                mostArrived = 0;
+            }
             noProgressSeconds = applied > least || arrived > mostArrived ? 0 : noProgressSeconds + 1;
             mostArrived = Math.max(mostArrived, arrived);
             require(

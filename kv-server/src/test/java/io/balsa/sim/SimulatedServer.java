@@ -150,8 +150,8 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             simulation.count("crash during startup");
             return;
         }
-        SimulatedState state =
-                new SimulatedState(memory, this::applied, () -> simulation.toleratesLossOf(this), this::writeLost);
+        SimulatedState state = new SimulatedState(
+                memory, this::applied, () -> simulation.divergences.claimLostWrite(this), this::writeLost);
         SimulatedWatches watches = new SimulatedWatches(simulation, this);
         KvStateMachine machine = Reference.machine(state, watches.changes(), simulation.faults.idempotencyRecordsMax);
         SimulatedSnapshots snapshots = new SimulatedSnapshots(simulation, this, state);

@@ -94,6 +94,16 @@ class SimulationTest {
         assertThat(FrozenRuns.run(950_002_875).counts()).containsKeys("write", "read");
     }
 
+    @Test
+    void twoServersNeverLoseTheSameWrite() {
+        assertThat(FrozenRuns.run(1_300_002_301).counts()).containsKeys("state diverged", "write", "read");
+    }
+
+    @Test
+    void slowSnapshotMayRestartAfterTheLastWrites() {
+        assertThat(FrozenRuns.run(1_300_003_209).counts()).containsKeys("snapshot installed", "write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
