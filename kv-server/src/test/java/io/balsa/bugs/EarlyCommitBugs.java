@@ -77,7 +77,7 @@ final class EarlyCommitBugs {
                                 "written(raft.replication().isAheadOfDisk() ? 0 : flush.finish());"),
                 tested(
                                 "every stall of a fast disk blocks the loop",
-                                "storage.log.BackgroundAppendTest.oneStallMovesFlushesToTheBackgroundForAMinute")
+                                "storage.log.BackgroundAppendTest.oneStallMovesAThousandFlushesToTheBackground")
                         .by("storage/log/Flusher.java", "nanos >= STALL_NANOS", "false"));
     }
 

@@ -17,7 +17,8 @@ final class Flusher implements AutoCloseable {
     /** A disk that has stalled for this long may do so again, so the next flushes must not block the caller. */
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long SUSPECT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The wake-ups of this many background flushes cost about as much time as one stall. */
+    private static final int FLUSHES_AFTER_STALL = 1_000;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
         Thread created = new Thread(task, "balsa-flusher");
@@ -28,18 +29,17 @@ final class Flusher implements AutoCloseable {
     private final FlushMode mode;
     private final LongSupplier nanoClock;
     private long meanNanos;
-    private long suspectUntilNanos;
+    private int suspectFlushes;
 
     Flusher(FlushMode mode, LongSupplier nanoClock) {
         this.mode = mode;
         this.nanoClock = nanoClock;
-        this.suspectUntilNanos = nanoClock.getAsLong();
     }
 
     /** Returns whether the next flush should use {@link #start}. Call it only between flushes. */
     boolean usesBackground() {
         return switch (mode) {
-            case ADAPTIVE -> meanNanos >= SLOW_NANOS || nanoClock.getAsLong() - suspectUntilNanos < 0;
+            case ADAPTIVE -> meanNanos >= SLOW_NANOS || suspectFlushes > 0;
             case BLOCKING -> false;
             case BACKGROUND -> true;
         };
@@ -50,9 +50,7 @@ final class Flusher implements AutoCloseable {
         long start = nanoClock.getAsLong();
         flush.run();
         long nanos = nanoClock.getAsLong() - start;
-        if (nanos >= STALL_NANOS) {
-            suspectUntilNanos = start + nanos + SUSPECT_NANOS;
-        }
+        suspectFlushes = nanos >= STALL_NANOS ? FLUSHES_AFTER_STALL : Math.max(0, suspectFlushes - 1);
         // The limit keeps one short spike from changing the mode.
         meanNanos += (Math.min(nanos, 3 * SLOW_NANOS) - meanNanos) / AVERAGED_FLUSHES;
         return nanos;

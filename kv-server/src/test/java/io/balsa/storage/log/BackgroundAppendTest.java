@@ -121,13 +121,13 @@ final class BackgroundAppendTest {
     }
 
     @Test
-    void oneStallMovesFlushesToTheBackgroundForAMinute() {
+    void oneStallMovesAThousandFlushesToTheBackground() {
         try (Flusher flusher = flusher()) {
             flusher.run(() -> nowMillis += 50);
-            nowMillis += 59_999;
-            flusher.run(() -> {});
-            assertThat(flusher.usesBackground()).isTrue();
-            nowMillis++;
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(flusher.usesBackground()).isTrue();
+                flusher.run(() -> {});
+            }
             assertThat(flusher.usesBackground()).isFalse();
         }
     }
