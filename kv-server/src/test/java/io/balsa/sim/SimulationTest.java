@@ -43,7 +43,6 @@ class SimulationTest {
                         "turn during a flush",
                         "flush awaited",
                         "applied ahead of the disk",
-                        "crash ahead of the disk",
                         "checkpoint waited for the log",
                         "flush lost in a crash",
                         "flush survived a crash",
@@ -92,6 +91,11 @@ class SimulationTest {
     @Test
     void candidateMayFollowALeaderBeforeItsVoteRequestIsSent() {
         assertThat(FrozenRuns.run(950_002_875).counts()).containsKeys("write", "read");
+    }
+
+    @Test
+    void leaderCrashesWithAppliedEntriesThatItsDiskLacks() {
+        assertThat(FrozenRuns.run(1_200_000_021).counts()).containsKey("crash ahead of the disk");
     }
 
     @Test
