@@ -113,6 +113,7 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatchWrite'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -163,6 +164,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -205,6 +207,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -318,6 +321,7 @@ paths:
         - $ref: '#/components/parameters/ifNoneMatchWrite'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -376,6 +380,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -416,6 +421,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -473,6 +479,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/writeId'
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
@@ -2336,6 +2343,14 @@ components:
         A unique identifier for this write, 1 to 128 bytes of UTF-8. A retry with the same identifier is not applied a second
         time. The value may also be quoted as an HTTP structured field string.
       schema: {type: string}
+    writeId:
+      name: writeId
+      in: query
+      description: |
+        A cheaper alternative to `Idempotency-Key`, with which it cannot be combined. Choose a random session, send one write at a
+        time in it, and raise the sequence number for each. Include a `Kv-Write-Since` received before the first attempt. A retry
+        with the same ID returns the first result, or 409 `write_forgotten`, and is never applied a second time.
+      schema: {$ref: '#/components/schemas/WriteId'}
     idempotencySince:
       name: Idempotency-Since
       in: header
@@ -2363,6 +2378,7 @@ components:
       schema: {type: string, const: Bearer}
     Kv-Revision: {description: The store revision that the response reflects., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Kv-Revision-Optional: {description: The store's revision., schema: {type: string, pattern: '^[0-9]+$'}}
+    Kv-Write-Since: {description: "A committed log index for use in a `writeId`. Sent once all members support write IDs.", schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term: {description: The Raft term of the responding server., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term-Optional: {description: The Raft term of the responding server., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Leader: {description: "The ID of the current leader, if known.", schema: {type: string, pattern: '^n[0-9]+$'}}
@@ -2537,6 +2553,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         ETag: {$ref: '#/components/headers/ETag'}
       content:
         application/json:
@@ -2635,6 +2652,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Deleted'}
@@ -2648,6 +2666,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         ETag: {$ref: '#/components/headers/ETag'}
         Location: {$ref: '#/components/headers/Location-Of-Key'}
       content:
@@ -2664,6 +2683,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/TxnResults'}
@@ -2683,6 +2703,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
         application/json:
@@ -2763,6 +2784,7 @@ components:
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Status'}
@@ -3070,6 +3092,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -3562,8 +3585,8 @@ components:
         the number of its fields (1 byte) and the fields, in any order. A field is a tag (1 byte), the length of its content
         (4 bytes), and the content. Numbers are big-endian.
 
-        The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease` and
-        9 `fence`. `value` holds any bytes. `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of
+        The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease`,
+        9 `fence` and 10 `writeId`. `value` holds any bytes, and `writeId` 32. `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of
         8 bytes, or empty for `*`. The other fields are UTF-8 text.
       type: string
       format: binary
@@ -3582,6 +3605,7 @@ components:
         lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
         fence: {$ref: '#/components/schemas/Fence'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+        writeId: {$ref: '#/components/schemas/WriteId'}
     BatchGet:
       type: object
       additionalProperties: false
@@ -3601,6 +3625,7 @@ components:
         ifMatch: {$ref: '#/components/schemas/Match'}
         fence: {$ref: '#/components/schemas/Fence'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+        writeId: {$ref: '#/components/schemas/WriteId'}
     BatchKeepAlive:
       type: object
       additionalProperties: false
@@ -3770,6 +3795,7 @@ components:
         - {type: integer, format: int64, minimum: 1}
         - {type: string, const: '*'}
     IdempotencyKey: {description: "A unique identifier that makes this write safe to retry, 1 to 128 bytes of UTF-8.", type: string, minLength: 1}
+    WriteId: {description: "A session (16 bytes), a sequence number (8) and a `Kv-Write-Since` (8), big-endian and in hexadecimal.", type: string, pattern: '^[0-9a-fA-F]{64}$'}
     BatchResults:
       type: object
       additionalProperties: false
@@ -4219,6 +4245,7 @@ components:
             - not_a_number
             - idempotency_key_reused
             - idempotency_key_forgotten
+            - write_forgotten
             - space_quota
             - busy
             - headers_too_large

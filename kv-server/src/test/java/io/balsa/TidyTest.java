@@ -77,6 +77,7 @@ class TidyTest {
                         "java.util",
                         "java.util.function",
                         "java.util.stream",
+                        "java.util.zip",
                         "java.nio",
                         "java.nio.charset",
                         "java.security",
@@ -306,7 +307,7 @@ class TidyTest {
     void raftAndKvUseNoClockRandomnessOrHashOrdering() throws IOException {
         Pattern banned = Pattern.compile(
                 "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|Math\\.random|new Random\\("
-                        + "|ThreadLocalRandom|UUID\\.randomUUID|Thread\\.|Set\\.of\\(|Map\\.of\\(|\\bHashMap|HashSet|Collectors\\.toSet");
+                        + "|ThreadLocalRandom|UUID\\.randomUUID|Thread\\.|Set\\.of\\(|Map\\.of\\(|\\bHashMap|\\bHashSet|Collectors\\.toSet");
         assertThat(linesThatMatch(banned, "raft", "kv")).isEmpty();
     }
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   kind:1 = 1  Applied     index:8 | term:8 | outcome (OutcomeCodec), to the end
  *   kind:1 = 2  NotApplied  reason:text | leader:4 (0 if unknown) | term:8
  *   kind:1 = 3  Unknown     the same fields as kind 2
- *   kind:1 = 4  Applied     index:8 | term:8 | revision:8 | known:1      (Outcome.Denied, which is never stored)
- *   kind:1 = 5  Applied     index:8 | term:8 | revision:8 | result:text  (Outcome.AccessChanged, likewise)
+ *   kind:1 = 4  Applied     index:8 | term:8 | revision:8 | known:1      (Outcome.Denied)
+ *   kind:1 = 5  Applied     index:8 | term:8 | revision:8 | result:text  (Outcome.AccessChanged)
  *
  *   text        length:2 | ASCII
  * </pre>

@@ -13,6 +13,7 @@ public sealed interface Command
                 Command.Delete,
                 Command.DeleteRange,
                 Command.Idempotent,
+                Command.Sequenced,
                 Command.Txn,
                 Command.Append,
                 Command.Fenced,
@@ -50,13 +51,16 @@ public sealed interface Command
         return CommandVersions.INITIAL;
     }
 
-    /** Returns the innermost command, without the wrappers for caller, idempotency key, fencing token and lease. */
+    /** Returns the innermost command, without the wrappers for caller, idempotency key, write ID, fencing token and lease. */
     default Command unwrapped() {
         if (this instanceof Authenticated authenticated) {
             return authenticated.command().unwrapped();
         }
         if (this instanceof Idempotent idempotent) {
             return idempotent.command().unwrapped();
+        }
+        if (this instanceof Sequenced sequenced) {
+            return sequenced.command().unwrapped();
         }
         if (this instanceof Fenced fenced) {
             return fenced.command().unwrapped();
@@ -166,7 +170,7 @@ public sealed interface Command
      */
     record Idempotent(IdempotencyKey id, Command command) implements Command {
         public Idempotent {
-            if (command instanceof Idempotent) {
+            if (command instanceof Idempotent || command instanceof Sequenced) {
                 throw new IllegalArgumentException("a command can have only one Idempotency-Key");
             }
             if (command instanceof Authenticated
@@ -190,6 +194,45 @@ public sealed interface Command
         @Override
         public int version() {
             return command.version();
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return command.mayDeleteKeys();
+        }
+    }
+
+    /**
+     * Applies {@code command} at most once. A retry returns the first attempt's outcome, or {@link Outcome.Forgotten}.
+     *
+     * @param command a command that changes keys, without an idempotency key; otherwise IllegalArgumentException
+     */
+    record Sequenced(WriteId id, Command command) implements Command {
+        public Sequenced {
+            Command write = command instanceof Fenced fenced ? fenced.command() : command;
+            if (!(write instanceof Put
+                    || write instanceof Delete
+                    || write instanceof DeleteRange
+                    || write instanceof Txn
+                    || write instanceof Append
+                    || write instanceof WithLease)) {
+                throw new IllegalArgumentException("a write ID is supported only for writes to keys");
+            }
+        }
+
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onSequenced(this);
+        }
+
+        @Override
+        public boolean mayGrowState() {
+            return command.mayGrowState();
+        }
+
+        @Override
+        public int version() {
+            return Math.max(CommandVersions.WRITE_SESSIONS, command.version());
         }
 
         @Override
@@ -442,6 +485,7 @@ public sealed interface Command
         public Fenced {
             LeaseCommand.checkLock(name);
             if (command instanceof Idempotent
+                    || command instanceof Sequenced
                     || command instanceof Fenced
                     || command instanceof Authenticated
                     || command instanceof AccessCommand
@@ -565,6 +609,8 @@ public sealed interface Command
         R onDeleteRange(DeleteRange delete);
 
         R onIdempotent(Idempotent idempotent);
+
+        R onSequenced(Sequenced sequenced);
 
         R onTxn(Txn txn);
 

@@ -65,8 +65,11 @@ public final class CommandVersions {
     /** The edits that keep etcd's API apart from the built-in operator and from native permissions. */
     public static final int ACCESS_SEPARATION = 8;
 
+    /** Writes with a {@link WriteId}. */
+    public static final int WRITE_SESSIONS = 9;
+
     /** The newest version that this build supports. */
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     private CommandVersions() {}
 }

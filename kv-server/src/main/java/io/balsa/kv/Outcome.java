@@ -80,6 +80,9 @@ public sealed interface Outcome {
     /** Nothing changed: this idempotency key was used for another command. */
     record IdempotencyKeyReused(long revision) implements Outcome {}
 
+    /** Nothing changed, but an earlier attempt with this {@link WriteId} may have been applied. */
+    record Forgotten(long revision) implements Outcome {}
+
     /**
      * Nothing changed: the caller lacks a required permission.
      *

@@ -123,7 +123,7 @@ public final class SpaceGuard extends DelegatingNode {
     }
 
     private void rejectUnlessRetry(WriteRequest request, Consumer<WriteResult> reply) {
-        if (CommandCodec.idempotencyKey(request.command()) == null) {
+        if (CommandCodec.idempotencyKey(request.command()) == null && !CommandCodec.hasWriteId(request.command())) {
             reply.accept(refusal());
         } else {
             // The "since" revision tells whether an idempotency key may have been evicted. If the client sent none,

@@ -136,7 +136,8 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
                         () -> removedBy,
                         () -> null,
-                        () -> vitals),
+                        () -> vitals,
+                        id -> node.commandVersion),
                 new LocalSettings("d1", false, () -> null),
                 new StoreView(
                                 () -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096, DiskUsage.UNKNOWN),

@@ -111,7 +111,8 @@ final class CommittedLog {
             reference.require(entry.membership().commandVersion());
         }
         long revisionBefore = revision();
-        Outcome outcome = change || entry.isNoOp() ? null : reference.apply(entry.command(), this::recordKeys);
+        Outcome outcome =
+                change || entry.isNoOp() ? null : reference.apply(entry.index(), entry.command(), this::recordKeys);
         log.add(new Committed(entry, inTerm, outcome));
         if (outcome != null && outcome.revision() == revision() + 1) {
             recordKeys();

@@ -28,6 +28,8 @@ enum Feature {
     /** Authentication without the operator user, and grants that keep the lock permission. */
     NO_OPERATOR_USER,
 
+    /** Write sessions, and late copies of their requests; see {@link SimulatedSessions}. */
+    WRITE_SESSIONS,
     /** Keys above 480 bytes. */
     LONG_KEYS,
 

@@ -19,6 +19,7 @@ public final class FrozenRuns {
             Map.entry(Feature.HISTORY, 11_001L),
             Map.entry(Feature.HISTORY_FREEZE, 12_001L),
             Map.entry(Feature.PASSWORDS, 12_101L),
+            Map.entry(Feature.WRITE_SESSIONS, 9_000_000_000L),
             Map.entry(Feature.LONG_KEYS, 13_002L),
             Map.entry(Feature.WALL_CLOCKS, 14_001L),
             Map.entry(Feature.LARGE_VALUES, 15_011L),

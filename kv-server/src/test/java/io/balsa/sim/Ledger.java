@@ -87,7 +87,9 @@ final class Ledger {
         try {
             Command command = CommandCodec.decode(entry.command());
             Command inner = command instanceof Command.Authenticated authenticated ? authenticated.command() : command;
-            Command plain = inner instanceof Command.Idempotent idempotent ? idempotent.command() : inner;
+            Command plain = inner instanceof Command.Idempotent || inner instanceof Command.Sequenced
+                    ? inner.unwrapped()
+                    : inner;
             if (plain instanceof Command.Append append) {
                 keys.add(append.keyAt(revision));
             }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client that makes one call at a time and records it for the linearizability check. It distinguishes rejected writes
- * from those with an unknown outcome, and retries only writes that have an idempotency key.
+ * from those with an unknown outcome, and retries only writes that have an idempotency key or a write ID.
  */
 final class SimulatedClient {
     private static final int ATTEMPTS_MAX = 12;
@@ -69,13 +69,14 @@ final class SimulatedClient {
         }
 
         boolean isIdempotent() {
-            return command instanceof Command.Idempotent;
+            return command instanceof Command.Idempotent || command instanceof Command.Sequenced;
         }
     }
 
     private final Simulation simulation;
     private final int number;
     private final SplittableRandom random;
+    private final SimulatedSessions sessions;
     private final Map<Key, Long> modRevisions = new TreeMap<>();
     private @Nullable NodeId leader;
     private @Nullable Call current;
@@ -86,6 +87,7 @@ final class SimulatedClient {
         this.simulation = simulation;
         this.number = number;
         this.random = random;
+        this.sessions = new SimulatedSessions(simulation, number);
     }
 
     void start() {
@@ -160,7 +162,7 @@ final class SimulatedClient {
                 : plain instanceof Command.Delete delete
                         ? "delete " + delete.key() + " if " + delete.precondition()
                         : plain.toString();
-        return new Call(simulation, command, null, Consistency.LINEARIZABLE, text, id);
+        return new Call(simulation, sessions.maybeSequenced(command), null, Consistency.LINEARIZABLE, text, id);
     }
 
     private Command command() {
@@ -214,11 +216,24 @@ final class SimulatedClient {
         } else {
             call.uncertain = true; // The client cannot know that the request was lost.
         }
+        if (call.command instanceof Command.Sequenced && !simulation.healed() && random.nextInt(4) == 0) {
+            repeatLater(call, server);
+        }
         simulation.scheduler.in(simulation.clientTimeoutMicros(), () -> {
             if (call == current && call.attempts == attempt) {
                 // During the faults, keep the old leader after a timeout, so that deposed leaders get requests.
                 leader = simulation.healed() ? null : leader;
                 unknown(call);
+            }
+        });
+    }
+
+    /** Delivers another copy of the request, as a proxy may, and drops its response. */
+    private void repeatLater(Call call, SimulatedServer server) {
+        call.uncertain = true;
+        simulation.scheduler.in(random.nextLong(random.nextBoolean() ? 5_000 : 3_000_000), () -> {
+            if (!simulation.healed()) {
+                arrive(call, 0, server);
             }
         });
     }
@@ -239,7 +254,7 @@ final class SimulatedClient {
                 response.markResponded();
                 onWriteResult(call, attempt, server, process, bytes, result);
             };
-            input = call.isIdempotent()
+            input = call.command instanceof Command.Idempotent
                     ? loop -> loop.write(bytes, call.revisionBefore, timeoutTicks, reply)
                     : loop -> loop.write(bytes, timeoutTicks, reply);
         } else if (query != null) {
@@ -365,10 +380,14 @@ final class SimulatedClient {
 
     private void ok(Call call, WriteResult.Applied applied) {
         Outcome outcome = applied.outcome();
+        if (outcome instanceof Outcome.Forgotten) {
+            giveUp(call);
+            return;
+        }
         if (call.historyId >= 0) {
             simulation.history.ok(call.historyId, outcome);
         }
-        Command plain = call.command instanceof Command.Idempotent idempotent ? idempotent.command() : call.command;
+        Command plain = call.command == null ? null : call.command.unwrapped();
         if (plain instanceof Command.Put put && outcome instanceof Outcome.Written written) {
             modRevisions.put(put.key(), written.modRevision());
         }
@@ -433,7 +452,7 @@ final class SimulatedClient {
         if (call.historyId >= 0) {
             simulation.history.info(call.historyId);
         }
-        Command plain = call.command instanceof Command.Idempotent idempotent ? idempotent.command() : call.command;
+        Command plain = call.command == null ? null : call.command.unwrapped();
         if (plain instanceof Command.Put put) {
             simulation.recordUncertainWrite(put.key());
         } else if (plain instanceof Command.Delete delete) {

@@ -128,6 +128,17 @@ final class Batch implements Runnable {
         }
     }
 
+    /** Returns the highest log index of an applied write, or 0 if there is none. */
+    long writtenIndex() {
+        long index = 0;
+        for (BatchOperation operation : operations) {
+            if (operation.writeResult instanceof WriteResult.Applied applied) {
+                index = Math.max(index, applied.index());
+            }
+        }
+        return index;
+    }
+
     /** Returns the rejection if every write was rejected because another server is the leader, otherwise null. */
     WriteResult.@Nullable NotApplied notLeaderRejection() {
         WriteResult.NotApplied notLeaderRejection = null;

@@ -7,6 +7,7 @@ import io.balsa.api.support.Conditions;
 import io.balsa.api.support.FencingTokens;
 import io.balsa.api.support.IdempotencyKeys;
 import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.WriteIds;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
@@ -15,6 +16,7 @@ import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +43,8 @@ final class BatchOperationBuilder {
         TTL("ttl"),
         LEASE("lease"),
         FENCE("fence"),
-        IDEMPOTENCY_KEY("idempotencyKey");
+        IDEMPOTENCY_KEY("idempotencyKey"),
+        WRITE_ID("writeId");
 
         final String text;
 
@@ -61,6 +64,7 @@ final class BatchOperationBuilder {
                 case "lease" -> LEASE;
                 case "fence" -> FENCE;
                 case "idempotencyKey" -> IDEMPOTENCY_KEY;
+                case "writeId" -> WRITE_ID;
                 default -> null;
             };
         }
@@ -79,9 +83,11 @@ final class BatchOperationBuilder {
                 Member.TTL,
                 Member.LEASE,
                 Member.FENCE,
-                Member.IDEMPOTENCY_KEY)),
+                Member.IDEMPOTENCY_KEY,
+                Member.WRITE_ID)),
         GET(EnumSet.of(Member.OP, Member.KEY, Member.IF_MATCH, Member.IF_NONE_MATCH)),
-        DELETE(EnumSet.of(Member.OP, Member.KEY, Member.IF_MATCH, Member.FENCE, Member.IDEMPOTENCY_KEY)),
+        DELETE(EnumSet.of(
+                Member.OP, Member.KEY, Member.IF_MATCH, Member.FENCE, Member.IDEMPOTENCY_KEY, Member.WRITE_ID)),
         KEEPALIVE(EnumSet.of(Member.OP, Member.LEASE));
 
         final Set<Member> members;
@@ -101,6 +107,7 @@ final class BatchOperationBuilder {
 
     private @Nullable ByteBuffer value;
     private byte @Nullable [] idempotencyKey = NOTHING;
+    private @Nullable WriteId writeId;
     private String ttl = "";
     private String fence = "";
     private long lease;
@@ -112,6 +119,7 @@ final class BatchOperationBuilder {
 
     void clear() {
         seen.clear();
+        writeId = null;
         base64 = false;
         ifMatch = null;
         ifNoneMatch = null;
@@ -150,6 +158,10 @@ final class BatchOperationBuilder {
                 value = text == null ? null : ByteBuffer.wrap(text);
             }
             case IDEMPOTENCY_KEY -> idempotencyKey = text(json);
+            case WRITE_ID -> {
+                writeId = WriteIds.parse(json.getText());
+                return writeId == null ? WriteIds.FORMAT : null;
+            }
             case TTL -> ttl = json.getText();
             case FENCE -> fence = json.getText();
             case ENCODING -> {
@@ -175,6 +187,10 @@ final class BatchOperationBuilder {
             case IF_NONE_MATCH -> {
                 ifNoneMatch = condition(content);
                 return ifNoneMatch == null ? BINARY_CONDITION : null;
+            }
+            case WRITE_ID -> {
+                writeId = WriteIds.read(content);
+                return writeId == null ? "must have " + WriteId.BYTES + " bytes" : null;
             }
             case LEASE -> {
                 lease = content.remaining() == Long.BYTES ? content.getLong() : 0;
@@ -332,7 +348,10 @@ final class BatchOperationBuilder {
         Command once = named ? new Command.Idempotent(id(), guarded) : guarded;
         long attached = seen.contains(Member.TTL) ? BatchOperation.OWN_LEASE : seen.contains(Member.LEASE) ? lease : 0;
         return BatchOperation.write(
-                checked, CommandCodec.encode(once), named || Conditions.isIdempotent(condition), attached);
+                checked,
+                CommandCodec.encode(WriteIds.attach(writeId, once)),
+                named || writeId != null || Conditions.isIdempotent(condition),
+                attached);
     }
 
     private IdempotencyKey id() {

@@ -131,6 +131,7 @@ public final class BatchService implements Service {
         responses.raftHeaders(exchange, status.leader(), status.term());
         if (revision >= 0) {
             responses.revisionHeader(exchange, revision);
+            responses.writeSinceHeader(exchange, batch.writtenIndex());
         }
         if (consistency != null) {
             responses.consistencyHeader(exchange, consistency);

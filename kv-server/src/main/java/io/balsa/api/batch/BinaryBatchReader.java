@@ -124,6 +124,7 @@ final class BinaryBatchReader {
             case 7 -> Member.TTL;
             case 8 -> Member.LEASE;
             case 9 -> Member.FENCE;
+            case 10 -> Member.WRITE_ID;
             default -> null;
         };
     }

@@ -33,6 +33,7 @@ public final class StatusService implements Service {
         NodeStatus status = responses.node.status();
         responses.raftHeaders(exchange, status.leader(), status.term());
         responses.revisionHeader(exchange, status.state().revision());
+        responses.writeSinceHeader(exchange, 0);
         JsonBuffer json = exchange.response().json();
         json.beginObject();
         serverJson.status(json, status);

@@ -1,6 +1,7 @@
 package io.balsa.api.keys;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
+import static io.balsa.api.support.WriteIds.WRITE_ID;
 
 import io.balsa.api.support.EntityTags;
 import io.balsa.api.support.KeyJson;
@@ -34,7 +35,7 @@ public final class AppendService implements Service {
     public void register(Routes routes) {
         routes.post("/v1/kv/{key}", this::begin)
                 .requires(RoutePermission.WRITE)
-                .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
+                .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()

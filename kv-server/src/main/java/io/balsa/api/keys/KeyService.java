@@ -4,6 +4,7 @@ import static io.balsa.api.keys.KeyResponder.PREV;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import static io.balsa.api.support.RevisionParameter.REVISION;
+import static io.balsa.api.support.WriteIds.WRITE_ID;
 
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.EntityTags;
@@ -56,14 +57,14 @@ public final class KeyService implements Service {
         routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, REVISION, CONSISTENCY, TIMEOUT);
         routes.put(KEY, this::put)
                 .requires(RoutePermission.WRITE)
-                .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
+                .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.delete(KEY, this::delete)
                 .requires(RoutePermission.WRITE)
-                .parameters(PREV, TIMEOUT)
+                .parameters(PREV, TIMEOUT, WRITE_ID)
                 .takesFence()
                 .writesInOrder()
                 .redirectsEarly(gateway::redirects);
@@ -126,9 +127,10 @@ public final class KeyService implements Service {
      */
     private void writeIfAnyMatches(
             Exchange exchange, Key key, Function<Precondition, Command> command, Precondition first) {
-        if (exchange.head().idempotencyKey() != null) {
-            throw new Refused(Problem.badRequest(
-                    "If-Match must contain a single revision when it is combined with an Idempotency-Key"));
+        if (exchange.head().idempotencyKey() != null || exchange.parameters().has(WRITE_ID)) {
+            throw new Refused(
+                    Problem.badRequest(
+                            "If-Match must contain a single revision when it is combined with an Idempotency-Key or a writeId"));
         }
         exchange.pausePipeline();
         gateway.write(command.apply(first), new KeyResponder(gateway.responses, exchange, key, false) {

@@ -4,6 +4,7 @@ import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.LIMIT;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import static io.balsa.api.support.RevisionParameter.REVISION;
+import static io.balsa.api.support.WriteIds.WRITE_ID;
 
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.NodeGateway;
@@ -80,7 +81,7 @@ public final class RangeService implements Service {
                         TIMEOUT);
         routes.delete(RANGE, this::delete)
                 .requires(RoutePermission.WRITE)
-                .parameters(PREFIX, START, END, TIMEOUT)
+                .parameters(PREFIX, START, END, TIMEOUT, WRITE_ID)
                 .takesFence()
                 .writesInOrder()
                 .redirectsEarly(gateway::redirects);

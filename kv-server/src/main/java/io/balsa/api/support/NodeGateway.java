@@ -40,14 +40,14 @@ public final class NodeGateway {
         write(node(responder.exchange), command, responder);
     }
 
-    /** Submits a command to {@code target}, with the request's fencing token, idempotency key and timeout. */
+    /** Submits a command to {@code target}, with the request's fencing token, idempotency key, write ID and timeout. */
     public void write(Node target, Command command, WriteResponder responder) {
         Exchange exchange = responder.exchange;
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         String id = exchange.head().idempotencyKey();
         Command fenced = FencingTokens.guard(exchange, command);
-        ByteBuffer encoded =
-                CommandCodec.encode(id == null ? fenced : new Command.Idempotent(IdempotencyKeys.parse(id), fenced));
+        Command keyed = id == null ? fenced : new Command.Idempotent(IdempotencyKeys.parse(id), fenced);
+        ByteBuffer encoded = CommandCodec.encode(WriteIds.attach(WriteIds.of(exchange.parameters()), keyed));
         exchange.delegate();
         if (exchange.wantsForwarding() || command.isBulk()) {
             exchange.pausePipeline(); // A pipelined write could overtake this one.

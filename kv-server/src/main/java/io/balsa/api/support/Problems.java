@@ -56,6 +56,8 @@ public final class Problems {
             unknown(503, "leader_changed", "Leadership was lost before the write was confirmed");
     private static final Code IDEMPOTENCY_KEY_FORGOTTEN =
             unknown(409, "idempotency_key_forgotten", "The Idempotency-Key may have been evicted");
+    private static final Code WRITE_FORGOTTEN =
+            unknown(409, "write_forgotten", "The result for this writeId is not stored");
     private static final Code STOPPED = unknown(503, "stopped", "The server shut down before the write was confirmed");
     private static final Code TRANSFER_TIMEOUT = unknown(504, "transfer_timeout", "The leadership transfer timed out");
 
@@ -303,6 +305,11 @@ public final class Problems {
             return Problem.of(
                     IDEMPOTENCY_KEY_REUSED,
                     "this Idempotency-Key was already used for a different request; nothing was changed");
+        }
+        if (outcome instanceof Outcome.Forgotten) {
+            return Problem.of(
+                    WRITE_FORGOTTEN,
+                    "it is unknown whether an earlier attempt was applied; read the current state before retrying");
         }
         if (outcome instanceof Outcome.FutureRevision) {
             return HistoryProblems.future(outcome.revision());

@@ -4,6 +4,7 @@ import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
+import io.balsa.kv.CommandVersions;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the headers and error responses that all endpoints share. Owned by one event loop. */
 public final class Responses {
     private static final CharSequence KV_REVISION = Headers.of("Kv-Revision");
+    private static final CharSequence KV_WRITE_SINCE = Headers.of("Kv-Write-Since");
     private static final CharSequence RAFT_TERM = Headers.of("Raft-Term");
     private static final CharSequence RAFT_LEADER = Headers.of("Raft-Leader");
     private static final CharSequence RAFT_LEADER_URL = Headers.of("Raft-Leader-Url");
@@ -89,6 +91,18 @@ public final class Responses {
             revisionText = Long.toString(storeRevision);
         }
         exchange.response().header(KV_REVISION, revisionText);
+    }
+
+    /**
+     * Offers write sessions with {@code Kv-Write-Since}, if all members support them.
+     *
+     * @param writtenIndex the log index of the request's last write, which the status may not show yet, or 0
+     */
+    public void writeSinceHeader(Exchange exchange, long writtenIndex) {
+        if (cluster.supports(CommandVersions.WRITE_SESSIONS)) {
+            long index = Math.max(writtenIndex, node.status().log().commitIndex());
+            exchange.response().header(KV_WRITE_SINCE, Long.toString(index));
+        }
     }
 
     /** Sets {@code Raft-Consistency} to the level at which the read was served. */

@@ -64,7 +64,9 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
         } else if (reply instanceof WriteResult.NotApplied refused) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else if (reply instanceof WriteResult.Unknown unknown) {
-            boolean retryable = idempotent || exchange.head().idempotencyKey() != null;
+            boolean retryable = idempotent
+                    || exchange.head().idempotencyKey() != null
+                    || exchange.parameters().has(WriteIds.WRITE_ID);
             responses.raftHeaders(exchange, unknown.leader(), unknown.term());
             exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), retryable));
         }
@@ -75,12 +77,21 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
         NodeStatus status = responses.node.status();
         responses.raftHeaders(exchange, exchange.wantsForwarding() ? status.leader() : status.id(), applied.term());
         responses.revisionHeader(exchange, outcome.revision());
+        if (exchange.parameters().has(WriteIds.WRITE_ID) || isKeyWrite(outcome)) {
+            responses.writeSinceHeader(exchange, applied.index());
+        }
         Problem problem = Problems.of(outcome);
         if (problem == null) {
             succeeded(applied);
         } else {
             refused(problem, outcome instanceof Outcome.PreconditionFailed failed ? failed.modRevision() : 0);
         }
+    }
+
+    private static boolean isKeyWrite(Outcome outcome) {
+        return outcome instanceof Outcome.Written
+                || outcome instanceof Outcome.Deleted
+                || outcome instanceof Outcome.Transacted;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.balsa.api.txn;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
+import static io.balsa.api.support.WriteIds.WRITE_ID;
 
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.NodeGateway;
@@ -41,7 +42,7 @@ public final class TxnService implements Service {
     public void register(Routes routes) {
         routes.post("/v1/txn", this::begin)
                 .requires(RoutePermission.WRITE)
-                .parameters(TIMEOUT)
+                .parameters(TIMEOUT, WRITE_ID)
                 .takesBody()
                 .takesFence()
                 .writes()

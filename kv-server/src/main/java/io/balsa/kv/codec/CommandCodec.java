@@ -11,6 +11,7 @@ import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.WriteId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *                  7: kinds 34 to 43, a DeleteRange with a keysMax above 10,000, a grant on one key, a user or role
  *                     name with a colon or space, and any key above 480 bytes or range bound above 481 bytes
  *                  8: kinds 44 to 47
+ *                  9: kind 48
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -51,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 36 to 42        edits of users and roles (AccessEditCodec)
  *                  kind:1 = 43 and 44       history (HistoryCodec)
  *                  kind:1 = 45 to 47        edits of users and roles (AccessEditCodec)
+ *                  kind:1 = 48 Sequenced    session:16 | sequence:8 | since:8 | command that changes keys, with its version
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -76,6 +79,7 @@ public final class CommandCodec {
     private static final byte APPEND = 9;
     private static final byte WITH_LEASE = 10;
     private static final byte AUTHENTICATED = 16;
+    private static final byte SEQUENCED = 48;
 
     private static final byte NONE = 0;
     private static final byte ABSENT = 1;
@@ -99,6 +103,18 @@ public final class CommandCodec {
         }
         int length = Byte.toUnsignedInt(command.get(at + 1));
         return at + 2 + length > command.limit() ? null : command.slice(at + 2, length);
+    }
+
+    /** Returns whether the command is a {@link Command.Sequenced}, with or without a caller. */
+    public static boolean hasWriteId(ByteBuffer command) {
+        int at = bodyOffset(command);
+        return at + 1 + WriteId.BYTES < command.limit() && command.get(at) == SEQUENCED;
+    }
+
+    /** Returns a view of the command inside a {@link Command.Sequenced}. Any other command is returned unchanged. */
+    public static ByteBuffer withoutWriteId(ByteBuffer command) {
+        int at = bodyOffset(command) + 1 + WriteId.BYTES;
+        return hasWriteId(command) ? command.slice(at, command.limit() - at) : command;
     }
 
     /** Returns the offset of the body, after the version and any {@link Command.Authenticated} wrapper. */
@@ -156,11 +172,7 @@ public final class CommandCodec {
                 throw new MalformedCommandException("unsupported command version " + version
                         + "; this server supports versions 1 to " + CommandVersions.NEWEST);
             }
-            Command command = readBody(in);
-            if (command.version() != version) {
-                throw new MalformedCommandException("the command is marked as version " + version
-                        + ", but its content is version " + command.version());
-            }
+            Command command = checkVersion(version, readBody(in));
             if (in.hasRemaining()) {
                 throw new MalformedCommandException("unexpected bytes after the command: " + in.remaining());
             }
@@ -172,10 +184,18 @@ public final class CommandCodec {
         }
     }
 
+    private static Command checkVersion(byte version, Command command) throws MalformedCommandException {
+        if (command.version() != version) {
+            throw new MalformedCommandException("the command is marked as version " + version
+                    + ", but its content is version " + command.version());
+        }
+        return command;
+    }
+
     /** Encodes a command's body after {@code head}, which holds the version and the enclosing wrappers. */
     private static final class Encoder implements Command.Handler<ByteBuffer> {
         /** The encoders, indexed by command version. Index 0 is unused. */
-        static final Encoder[] BY_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8)};
+        static final Encoder[] BY_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8), of(9)};
 
         private final byte[] head;
 
@@ -236,6 +256,14 @@ public final class CommandCodec {
                     .put((byte) id.length)
                     .put(id);
             return idempotent.command().accept(new Encoder(wrapperHead.array()));
+        }
+
+        @Override
+        public ByteBuffer onSequenced(Command.Sequenced sequenced) {
+            ByteBuffer wrapperHead = ByteBuffer.wrap(extendedHead(2 + WriteId.BYTES));
+            sequenced.id().writeTo(wrapperHead.position(head.length).put(SEQUENCED));
+            wrapperHead.put((byte) sequenced.command().version());
+            return sequenced.command().accept(new Encoder(wrapperHead.array()));
         }
 
         @Override
@@ -323,6 +351,8 @@ public final class CommandCodec {
                 yield new Command.DeleteRange(readRange(in), keysMax);
             }
             case IDEMPOTENT -> new Command.Idempotent(readId(in), readWrapped(IDEMPOTENT, in));
+            case SEQUENCED ->
+                new Command.Sequenced(WriteId.read(in), checkVersion(in.get(), readWrapped(SEQUENCED, in)));
             case FENCED -> new Command.Fenced(readKey(in), in.getLong(), readWrapped(FENCED, in));
             case TXN -> TxnCodec.read(in, 1);
             case APPEND -> new Command.Append(readKey(in), readValue(in));
@@ -350,7 +380,8 @@ public final class CommandCodec {
         if (inner == AUTHENTICATED
                 || (outer != AUTHENTICATED
                         && (inner == IDEMPOTENT
-                                || (outer != IDEMPOTENT && inner == FENCED)
+                                || inner == SEQUENCED
+                                || (outer != IDEMPOTENT && outer != SEQUENCED && inner == FENCED)
                                 || (outer == WITH_LEASE && inner == WITH_LEASE)))) {
             throw new MalformedCommandException("command type " + inner + " cannot be nested in type " + outer);
         }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes outcomes for idempotency records and forwarded results; stateless.
+ * Encodes outcomes for idempotency records, write sessions and forwarded results; stateless.
  *
  * <pre>
  *   outcome    version:1 = 1 | kind:1 | revision:8 | ...
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *              kind 17 HistoryChanged        enabled:1 | the seven numbers of HistoryStatus, 8 each
  *              kind 18 FutureRevision
  *              kind 19 Compacted             oldest:8
+ *              kind 21 Forgotten
+ *              kind 22 Denied                (of an authenticated caller)
  *
  *   previous   0:1, or
  *              1:1 | version:8 | createRevision:8 | modRevision:8 | keyLength:2 | key | value, to the end, or
@@ -47,6 +49,8 @@ public final class OutcomeCodec {
     private static final byte HISTORY_CHANGED = 17;
     private static final byte FUTURE_REVISION = 18;
     private static final byte COMPACTED = 19;
+    private static final byte FORGOTTEN = 21;
+    private static final byte FORBIDDEN = 22;
 
     private static final int HEADER_BYTES = 10;
 
@@ -119,6 +123,10 @@ public final class OutcomeCodec {
             out.put(FUTURE_REVISION).putLong(future.revision());
         } else if (outcome instanceof Outcome.Compacted compacted) {
             out.put(COMPACTED).putLong(compacted.revision()).putLong(compacted.oldest());
+        } else if (outcome instanceof Outcome.Forgotten) {
+            out.put(FORGOTTEN).putLong(outcome.revision());
+        } else if (outcome instanceof Outcome.Denied denied && denied.authenticated()) {
+            out.put(FORBIDDEN).putLong(outcome.revision());
         } else {
             LeaseOutcomeCodec.encode(outcome, out);
         }
@@ -161,6 +169,8 @@ public final class OutcomeCodec {
             case HISTORY_CHANGED -> new Outcome.HistoryChanged(revision, HistoryCodec.readStatus(in));
             case FUTURE_REVISION -> new Outcome.FutureRevision(revision);
             case COMPACTED -> new Outcome.Compacted(revision, in.getLong());
+            case FORGOTTEN -> new Outcome.Forgotten(revision);
+            case FORBIDDEN -> new Outcome.Denied(revision, true);
             default -> LeaseOutcomeCodec.decode(kind, revision, in);
         };
     }

@@ -117,6 +117,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
         return idempotent.command().accept(this);
     }
 
+    @Override
+    public Boolean onSequenced(Command.Sequenced sequenced) {
+        return sequenced.command().accept(this);
+    }
+
     /** Checks the conditions and both branches. Conditions need read permission, because they reveal key contents. */
     @Override
     public Boolean onTxn(Command.Txn txn) {

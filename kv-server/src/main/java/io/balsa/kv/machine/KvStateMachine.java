@@ -49,6 +49,7 @@ public final class KvStateMachine {
     private final Transactions transactions;
     private final ReadAhead readAhead;
     private final IdempotencyTable idempotency;
+    private final SessionTable sessions;
     private final AccessTable access;
     private final History history;
     private final HistoryView historyView;
@@ -97,6 +98,7 @@ public final class KvStateMachine {
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
         this.idempotency =
                 new IdempotencyTable(records, revision, rules, limits.idempotencyRecords(), limits.idempotencyBytes());
+        this.sessions = new SessionTable(records, state, revision, limits);
         reload();
     }
 
@@ -112,6 +114,7 @@ public final class KvStateMachine {
         revision.reload();
         rules.reload();
         idempotency.reload();
+        sessions.reload();
         leaseTable.reload();
         access.reload();
         history.reload();
@@ -312,7 +315,7 @@ public final class KvStateMachine {
     }
 
     /**
-     * Looks up the outcome of an earlier attempt at this idempotent command, as of {@link #lastApplied}.
+     * Looks up the outcome of an earlier attempt at this idempotent or sequenced command, as of {@link #lastApplied}.
      *
      * @param since a revision that the store had before the first attempt was sent
      */
@@ -327,6 +330,10 @@ public final class KvStateMachine {
                 }
                 decoded = authenticated.command();
                 user = access.current().userOf(authenticated.caller());
+            }
+            if (decoded instanceof Command.Sequenced sequenced) {
+                String owner = access.current().isAuthEnabled() ? user : null;
+                return new IdempotencyLookup(sessions.lookup(sequenced.id(), command, owner), false);
             }
             return decoded instanceof Command.Idempotent idempotent
                     ? idempotency.lookup(idempotent, command, user, since)
@@ -424,6 +431,12 @@ public final class KvStateMachine {
         }
 
         @Override
+        public Outcome onSequenced(Command.Sequenced sequenced) {
+            return sessions.applyOnce(
+                    sequenced.id(), bytes, owner(), () -> sequenced.command().accept(this));
+        }
+
+        @Override
         public Outcome onTxn(Command.Txn txn) {
             return transactions.commit(txn);
         }
@@ -445,25 +458,29 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onWithLease(Command.WithLease withLease) {
-            return keys.putWithLease(withLease, leaseOwner());
+            return keys.putWithLease(withLease, owner());
         }
 
         @Override
         public Outcome onAuthenticated(Command.Authenticated authenticated) {
             Outcome denied = denial(authenticated);
-            if (denied != null) {
-                return denied;
-            }
             String caller = access.current().userOf(authenticated.caller());
+            if (denied != null) {
+                // All attempts of a sequenced write get one outcome, even if the user's roles change between them.
+                return caller != null && authenticated.command() instanceof Command.Sequenced sequenced
+                        ? sessions.applyOnce(sequenced.id(), bytes, caller, () -> denied)
+                        : denied;
+            }
+
             return authenticated.command().accept(new Dispatcher(bytes, caller));
         }
 
         @Override
         public Outcome onLease(LeaseCommand command) {
-            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, leaseOwner()));
+            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, owner()));
         }
 
-        private @Nullable String leaseOwner() {
+        private @Nullable String owner() {
             return access.current().isAuthEnabled() ? user : null;
         }
 

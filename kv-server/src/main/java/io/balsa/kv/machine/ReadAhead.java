@@ -49,7 +49,7 @@ final class ReadAhead {
 
     /** See {@link KvStateMachine#prepare}. */
     boolean proceed(ByteBuffer command, long workMax) {
-        if (!command.hasRemaining() || CommandCodec.version(command) == 1) {
+        if (!command.hasRemaining() || CommandCodec.version(CommandCodec.withoutWriteId(command)) == 1) {
             return true; // Version 1 commands need no read-ahead.
         }
         if (index != state.lastApplied() + 1) {
@@ -115,6 +115,9 @@ final class ReadAhead {
         }
         if (command instanceof Command.Idempotent idempotent) {
             return grantsLease(idempotent.command());
+        }
+        if (command instanceof Command.Sequenced sequenced) {
+            return grantsLease(sequenced.command());
         }
         if (command instanceof Command.Fenced fenced) {
             return grantsLease(fenced.command());

@@ -156,6 +156,8 @@ public final class RenewalForecast {
     private void noteAttachments(Command command, Credential caller) {
         if (command instanceof Command.Idempotent idempotent) {
             noteAttachments(idempotent.command(), caller);
+        } else if (command instanceof Command.Sequenced sequenced) {
+            noteAttachments(sequenced.command(), caller);
         } else if (command instanceof Command.Fenced fenced) {
             noteAttachments(fenced.command(), caller);
         } else if (command instanceof Command.WithLease put) {

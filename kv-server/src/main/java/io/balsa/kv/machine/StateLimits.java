@@ -6,6 +6,8 @@ import io.balsa.kv.LeaseCommand;
  * The limits of the state machine. They affect the results of commands, so all servers use {@link #DEFAULT}. Tests use
  * smaller ones.
  *
+ * @param idempotencyRecords the number of idempotency keys, and separately of write sessions
+ * @param idempotencyBytes the size of the idempotency records, and separately of the large outcomes in write sessions
  * @param historyEntryBytes the maximum size of the changes that history records for one log entry
  */
 record StateLimits(

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  *                      0b | fe | revision:8      a mark (HistoryTimes): milliseconds since the epoch:8
  *   tombstones         0c | key                  revision of the key's delete:8 | position of that change:8
  *   long keys          0d | lease:8              total length of the long keys in table 06:8; absent if 0
+ *   write sessions     0e | session:16           log index:8 | sequence:8 [ | CRC-32C of the command:4 | userLength:1
+ *                                                | user | outcome (OutcomeCodec) ]
+ *   evicted sessions   0f | start of session:2   the highest log index in an evicted session:8
  * </pre>
  */
 public final class Tables {
@@ -93,6 +97,8 @@ public final class Tables {
     private static final byte HISTORY_SLOTS = 11;
     private static final byte TOMBSTONES = 12;
     private static final byte LONG_KEY_BYTES = 13;
+    private static final byte SESSIONS = 14;
+    private static final byte EVICTED_SESSIONS = 15;
 
     /**
      * The state key under which the freeze command stores its cap on the size of history. The key lies inside a history
@@ -215,6 +221,26 @@ public final class Tables {
 
     static byte[] idempotencyOrderRecord(long sequence) {
         return ByteBuffer.allocate(9).put(IDEMPOTENCY_ORDER).putLong(sequence).array();
+    }
+
+    static byte[] sessionRecord(UUID session) {
+        return prefixed(SESSIONS, numbers(session.getMostSignificantBits(), session.getLeastSignificantBits()), 16);
+    }
+
+    static UUID session(byte[] sessionRecord) {
+        return new UUID(number(sessionRecord, 1), number(sessionRecord, 9));
+    }
+
+    static byte[] sessionsFrom() {
+        return new byte[] {SESSIONS};
+    }
+
+    static byte[] sessionsTo() {
+        return new byte[] {SESSIONS + 1};
+    }
+
+    static byte[] evictionMarkRecord(UUID session) {
+        return prefixed(EVICTED_SESSIONS, numbers(session.getMostSignificantBits()), 2);
     }
 
     static byte[] leaseRecord(long lease) {

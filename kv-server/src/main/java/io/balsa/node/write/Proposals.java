@@ -51,7 +51,7 @@ public final class Proposals {
                     raft.replication().unappliedBytes(), stateMachine.storage().spareBytes());
         }
         ByteBuffer command = versions.substitute(requested);
-        int version = CommandCodec.version(command);
+        int version = CommandCodec.version(CommandCodec.withoutWriteId(command));
         if (version >= CommandVersions.LEASES) {
             leaseClock.beforeTtl();
         }

@@ -20,8 +20,10 @@ import io.balsa.kv.Role;
 import io.balsa.kv.TokenDetails;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
+import io.balsa.kv.WriteId;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,7 @@ class EveryCommandTest {
             DELETE,
             new Command.DeleteRange(RANGE, 5),
             new Command.Idempotent(new IdempotencyKey("id"), DELETE),
+            new Command.Sequenced(new WriteId(new UUID(1, 2), 3, 4), DELETE),
             txn(new TxnOperation.Delete(KEY)),
             new Command.Append(KEY, VALUE),
             new Command.Fenced(KEY, 7, DELETE),
@@ -136,7 +139,8 @@ class EveryCommandTest {
     @Test
     void deletesAreRecognizedInsideWrappers() {
         assertThat(namesOf(Command::mayDeleteKeys))
-                .containsExactly("Delete", "DeleteRange", "Idempotent", "Txn", "Fenced", "Authenticated", "Revoke");
+                .containsExactly(
+                        "Delete", "DeleteRange", "Idempotent", "Sequenced", "Txn", "Fenced", "Authenticated", "Revoke");
         assertThat(new Command.Authenticated(TOKEN, txn(new TxnOperation.Get(KEY))).mayDeleteKeys())
                 .isFalse();
     }

@@ -16,11 +16,13 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
+import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Who may do what, as one would tell it; {@link KvModelTest} tries the rest. */
@@ -105,6 +107,27 @@ class AccessTest {
         assertThat(machine.apply(machine.lastApplied() + 1, stranger)).isEqualTo(denied(false));
         ByteBuffer own = CommandCodec.encode(new Command.Authenticated(APP, once));
         assertThat(machine.lookupEarlierAttempt(own, 0).outcome()).isEqualTo(written);
+    }
+
+    @Test
+    void writeIdDoesNotRevealAnotherUsersOutcome() {
+        limit();
+        Command write = new Command.Sequenced(new WriteId(new UUID(1, 1), 1, 0), put("a/1", false));
+        Outcome written = apply(OPERATOR, write);
+        assertThat(apply(APP, write)).isEqualTo(new Outcome.Forgotten(written.revision()));
+        assertThat(apply(OPERATOR, write)).isEqualTo(written);
+    }
+
+    @Test
+    void writeIdKeepsItsOutcomeWhenRolesChange() {
+        limit();
+        Command allowed = new Command.Sequenced(new WriteId(new UUID(1, 1), 1, 0), put("a/1", false));
+        Command forbidden = new Command.Sequenced(new WriteId(new UUID(1, 2), 1, 0), put("b/1", false));
+        Outcome written = apply(APP, allowed);
+        assertThat(apply(APP, forbidden)).isEqualTo(denied(true));
+        changes(Result.REPLACED, new AccessCommand.PutRole(role("app", "b/", Role.Permission.WRITE.bit)));
+        assertThat(apply(APP, allowed)).isEqualTo(written);
+        assertThat(apply(APP, forbidden)).isEqualTo(denied(true));
     }
 
     @Test

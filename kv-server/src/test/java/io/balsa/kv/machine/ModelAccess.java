@@ -100,6 +100,9 @@ final class ModelAccess {
 
     /** Returns whether the user may run the command. Ownership is not checked for a lease that no longer exists. */
     boolean isAllowed(String user, Command command, ModelLeases existing) {
+        if (command instanceof Command.Sequenced write) {
+            return isAllowed(user, write.command(), existing);
+        }
         if (command instanceof Command.Idempotent once) {
             return isAllowed(user, once.command(), existing);
         }

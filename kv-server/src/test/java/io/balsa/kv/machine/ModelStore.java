@@ -40,6 +40,7 @@ final class ModelStore {
     private final ModelLeases leases = new ModelLeases(keys);
     private final ModelAccess access = new ModelAccess();
     final ModelHistory history = new ModelHistory();
+    final ModelSessions sessions;
     private final int attemptsMax;
     private final StateLimits limits;
     private long revision;
@@ -54,6 +55,7 @@ final class ModelStore {
     ModelStore(int attemptsMax, StateLimits limits) {
         this.attemptsMax = attemptsMax;
         this.limits = limits;
+        this.sessions = new ModelSessions(attemptsMax);
     }
 
     /** Activates the rules of this command version. */
@@ -89,7 +91,10 @@ final class ModelStore {
             String user = access.userOf(authenticated.caller());
             boolean authEnabled = access.isEnabled();
             if (authEnabled && (user == null || !access.isAllowed(user, authenticated.command(), leases))) {
-                return new Outcome.Denied(revision, user != null);
+                Outcome denied = new Outcome.Denied(revision, user != null);
+                return user != null && authenticated.command() instanceof Command.Sequenced write
+                        ? sessions.apply(write, user, revision, () -> denied)
+                        : denied;
             }
             long before = revision;
             Outcome outcome = authenticated.command() instanceof AccessCommand change
@@ -132,6 +137,13 @@ final class ModelStore {
             Outcome outcome = history.apply(historyCommand, revision);
             history.record(revision, keys);
             return outcome;
+        }
+        if (command instanceof Command.Sequenced write) {
+            return sessions.apply(
+                    write,
+                    access.isEnabled() ? user : null,
+                    revision,
+                    () -> applyAllowed(write.command(), hasCaller, user));
         }
         if (command instanceof Command.Idempotent idempotent) {
             Id id = new Id(access.isVersion5() ? user : null, idempotent.id());

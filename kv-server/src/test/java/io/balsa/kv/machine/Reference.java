@@ -29,9 +29,10 @@ public final class Reference {
      *
      * @param onRevisionEnd runs after each revision of a command that creates several
      */
-    public Outcome apply(ByteBuffer command, Runnable onRevisionEnd) {
+    public Outcome apply(long index, ByteBuffer command, Runnable onRevisionEnd) {
         try {
             model.onRevisionEnd = onRevisionEnd;
+            model.sessions.index = index;
             return model.apply(CommandCodec.decode(command));
         } catch (MalformedCommandException malformed) {
             return new Outcome.Invalid(model.revision(), malformed.reason());

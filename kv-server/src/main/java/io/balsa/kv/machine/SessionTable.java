@@ -1,0 +1,173 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Outcome;
+import io.balsa.kv.State;
+import io.balsa.kv.WriteId;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.codec.OutcomeCodec;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the last write of each write session, so that no write is applied twice. Call {@link #reload} first. Owned by
+ * the state machine's thread.
+ *
+ * <p>The sessions that have not written for the longest time are evicted. Each leaves its last log index in an
+ * <em>eviction mark</em>, and a write of an unknown session is applied only if it began after that index. There is a
+ * mark for each value of a session's first two bytes, so that evictions rarely affect another client.
+ */
+final class SessionTable {
+    /** Larger records share a limit in bytes, above which the oldest ones lose their outcome. */
+    private static final int SMALL_RECORD_BYTES_MAX = 256;
+
+    private static final int SEQUENCE_AT = 8;
+    private static final int FINGERPRINT_AT = 16;
+
+    private final Records records;
+    private final State state;
+    private final Revision revision;
+    private final StateLimits limits;
+    private final CRC32C checksum = new CRC32C();
+
+    // Both are in the order of the sessions' last writes.
+    private final Set<UUID> sessions = new LinkedHashSet<>();
+    private final Set<UUID> large = new LinkedHashSet<>();
+    private long largeBytes;
+
+    SessionTable(Records records, State state, Revision revision, StateLimits limits) {
+        this.records = records;
+        this.state = state;
+        this.revision = revision;
+        this.limits = limits;
+    }
+
+    void reload() {
+        record Stored(UUID session, long index, int bytes) {}
+        List<Stored> found = new ArrayList<>();
+        state.scan(
+                Tables.sessionsFrom(),
+                Tables.sessionsTo(),
+                false,
+                (key, record) -> found.add(new Stored(Tables.session(key), Tables.number(record, 0), record.length)));
+        found.sort(Comparator.comparingLong(Stored::index));
+        sessions.clear();
+        large.clear();
+        largeBytes = 0;
+        found.forEach(stored -> track(stored.session(), stored.bytes()));
+    }
+
+    /**
+     * Runs {@code application} and stores its outcome, unless the write may have been applied before.
+     *
+     * @param command the complete encoded command
+     * @param user the caller; null while authentication is off
+     */
+    Outcome applyOnce(WriteId id, ByteBuffer command, @Nullable String user, Supplier<Outcome> application) {
+        byte[] key = Tables.sessionRecord(id.session());
+        byte[] last = records.get(key);
+        byte[] fingerprint = fingerprint(command, user);
+        Outcome earlier = earlierOutcome(id, last, fingerprint);
+        if (earlier != null) {
+            return earlier;
+        }
+        Outcome outcome = application.get();
+        byte[] record = new byte[FINGERPRINT_AT + fingerprint.length + OutcomeCodec.bytes(outcome)];
+        ByteBuffer out =
+                ByteBuffer.wrap(record).putLong(state.lastApplied() + 1).putLong(id.sequence());
+        OutcomeCodec.encode(outcome, out.put(fingerprint));
+        records.put(key, last, record);
+        if (last != null) {
+            untrack(id.session(), last.length);
+        }
+        track(id.session(), record.length);
+        enforceLimits();
+        return outcome;
+    }
+
+    /** Returns the outcome that {@link #applyOnce} would give a retry, or null if it would apply the write. */
+    @Nullable
+    Outcome lookup(WriteId id, ByteBuffer command, @Nullable String user) {
+        return earlierOutcome(id, records.get(Tables.sessionRecord(id.session())), fingerprint(command, user));
+    }
+
+    private @Nullable Outcome earlierOutcome(WriteId id, byte @Nullable [] last, byte[] fingerprint) {
+        if (last == null) {
+            byte[] mark = records.get(Tables.evictionMarkRecord(id.session()));
+            return mark == null || id.since() >= Tables.number(mark, 0) ? null : new Outcome.Forgotten(revision.last());
+        }
+        long lastSequence = Tables.number(last, SEQUENCE_AT);
+        if (id.sequence() > lastSequence) {
+            return null;
+        }
+        int outcomeAt = FINGERPRINT_AT + fingerprint.length;
+        boolean isStored = id.sequence() == lastSequence
+                && last.length > outcomeAt
+                && Arrays.equals(last, FINGERPRINT_AT, outcomeAt, fingerprint, 0, fingerprint.length);
+        return isStored
+                ? OutcomeCodec.decode(ByteBuffer.wrap(last, outcomeAt, last.length - outcomeAt))
+                : new Outcome.Forgotten(revision.last());
+    }
+
+    /** Returns what a retry must have in common with the first attempt to get its outcome. */
+    private byte[] fingerprint(ByteBuffer command, @Nullable String user) {
+        checksum.reset();
+        checksum.update(CommandCodec.withoutWriteId(command));
+        byte[] name = Objects.requireNonNullElse(user, "").getBytes(StandardCharsets.US_ASCII);
+        return ByteBuffer.allocate(5 + name.length)
+                .putInt((int) checksum.getValue())
+                .put((byte) name.length)
+                .put(name)
+                .array();
+    }
+
+    private void track(UUID session, int recordBytes) {
+        sessions.add(session);
+        if (recordBytes > SMALL_RECORD_BYTES_MAX) {
+            large.add(session);
+            largeBytes += recordBytes;
+        }
+    }
+
+    private void untrack(UUID session, int recordBytes) {
+        sessions.remove(session);
+        if (large.remove(session)) {
+            largeBytes -= recordBytes;
+        }
+    }
+
+    private void enforceLimits() {
+        while (sessions.size() > limits.idempotencyRecords()) {
+            evict(sessions.iterator().next());
+        }
+        while (largeBytes > limits.idempotencyBytes()) {
+            dropOutcome(large.iterator().next());
+        }
+    }
+
+    private void evict(UUID session) {
+        byte[] key = Tables.sessionRecord(session);
+        byte[] record = Objects.requireNonNull(records.get(key));
+        records.remove(key, record);
+        records.put(Tables.evictionMarkRecord(session), Arrays.copyOf(record, SEQUENCE_AT));
+        untrack(session, record.length);
+    }
+
+    private void dropOutcome(UUID session) {
+        byte[] key = Tables.sessionRecord(session);
+        byte[] record = Objects.requireNonNull(records.get(key));
+        records.put(key, record, Arrays.copyOf(record, FINGERPRINT_AT));
+        large.remove(session);
+        largeBytes -= record.length;
+    }
+}
