@@ -734,7 +734,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Executes a transaction atomically. The client adds an idempotency key and retries until the deadline, so the
+     * Executes a transaction atomically. The client retries until the deadline, and the
      * transaction is applied at most once. A false condition does not cause an exception: check
      * {@link TxnResult#succeeded}.
      *

@@ -27,7 +27,7 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybe
      * Builds the exception for a non-retryable rejection.
      *
      * <p>A failed precondition or a rejected fencing token proves that the write was not applied, even if an earlier
-     * attempt had an unknown outcome. All attempts carry the same idempotency key, so if one had been applied, the
+     * attempt had an unknown outcome. All attempts carry the same ID or key, so if one had been applied, the
      * server would have returned its result instead of the rejection.
      *
      * @param credentials the credentials that the client sent

@@ -49,8 +49,8 @@ public final class CallOption {
     }
 
     /**
-     * Sends a write with a random 128-bit idempotency key. The client can then retry after an unknown outcome, and the
-     * write is applied at most once. Reads ignore this option.
+     * Makes a write exactly-once even without {@linkplain ClientBuilder#writeSessions write sessions}, by sending a random
+     * 128-bit idempotency key in that case. Reads ignore this option.
      *
      * @return the option
      */

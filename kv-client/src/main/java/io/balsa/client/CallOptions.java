@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param lifetime the TTL or lease of the written key, or null if it does not expire
  * @param fence the fencing token that guards the write, or null for none
  * @param newestRevision supplies the highest revision that the client has seen, for new idempotency keys
+ * @param allowsSession whether a write may use a write session, which then replaces a random idempotency key
  */
 record CallOptions(
         Duration deadline,
@@ -29,7 +30,8 @@ record CallOptions(
         @Nullable IdempotencyKey idempotencyKey,
         @Nullable Lifetime lifetime,
         @Nullable Fence fence,
-        LongSupplier newestRevision) {
+        LongSupplier newestRevision,
+        boolean allowsSession) {
     private static final Duration DEADLINE_MAX = Duration.ofHours(1);
     private static final int RANDOM_KEY_BYTES = 16;
 
@@ -44,18 +46,28 @@ record CallOptions(
         IdempotencyKey chosenKey = idempotencyKey;
         Lifetime chosenLifetime = lifetime;
         Fence chosenFence = fence;
+        boolean hasOwnKey = false;
         for (CallOption option : Objects.requireNonNull(options, "options is null")) {
             switch (Objects.requireNonNull(option, "options contains null").kind) {
                 case DEADLINE -> chosenDeadline = (Duration) option.value;
                 case CONSISTENCY -> chosenConsistency = (Consistency) option.value;
-                case IDEMPOTENCY_KEY -> chosenKey = new IdempotencyKey((String) option.value, newestRevision);
+                case IDEMPOTENCY_KEY -> {
+                    chosenKey = new IdempotencyKey((String) option.value, newestRevision);
+                    hasOwnKey = true;
+                }
                 case EXACTLY_ONCE -> chosenKey = new IdempotencyKey(randomKey(), newestRevision);
                 case TTL, LEASE -> chosenLifetime = (Lifetime) option.value;
                 case FENCE -> chosenFence = (Fence) option.value;
             }
         }
         return new CallOptions(
-                chosenDeadline, chosenConsistency, chosenKey, chosenLifetime, chosenFence, newestRevision);
+                chosenDeadline,
+                chosenConsistency,
+                chosenKey,
+                chosenLifetime,
+                chosenFence,
+                newestRevision,
+                allowsSession && !hasOwnKey);
     }
 
     /** Returns the HTTP headers of a write that is not batched. */

@@ -86,19 +86,21 @@ final class Calls implements AutoCloseable {
      * @param leases the leases that must be alive for the call to start
      * @param pin the only cluster that may serve the call, or null for any
      * @param onServed receives the cluster that has served the call, before the result is delivered
+     * @param usesSession whether the call gets a write ID if the cluster offers write sessions
      */
     record Call<T>(
             Operation<T> operation,
             CallOptions options,
             List<Lease> leases,
             @Nullable Pin pin,
-            Consumer<Cluster> onServed) {
+            Consumer<Cluster> onServed,
+            boolean usesSession) {
         Call(Operation<T> operation, CallOptions options) {
-            this(operation, options, List.of(), null, cluster -> {});
+            this(operation, options, List.of(), null, cluster -> {}, false);
         }
 
         Call<T> requiring(List<Lease> needed) {
-            return new Call<>(operation, options, needed, pin, onServed);
+            return new Call<>(operation, options, needed, pin, onServed, usesSession);
         }
 
         /** Returns a copy that fails with {@code lease_not_found} once {@code cluster} is replaced. */
@@ -106,16 +108,20 @@ final class Calls implements AutoCloseable {
             return pinned(new Pin(cluster, "lease_not_found", RenewingLease.CLUSTER_REPLACED));
         }
 
+        Call<T> usingSession(boolean uses) {
+            return new Call<>(operation, options, leases, pin, onServed, uses);
+        }
+
         Call<T> pinned(Pin to) {
-            return new Call<>(operation, options, leases, to, onServed);
+            return new Call<>(operation, options, leases, to, onServed, usesSession);
         }
 
         Call<T> reportingCluster(Consumer<Cluster> listener) {
-            return new Call<>(operation, options, leases, pin, listener);
+            return new Call<>(operation, options, leases, pin, listener, usesSession);
         }
 
         Call<T> with(Operation<T> changed) {
-            return new Call<>(changed, options, leases, pin, onServed);
+            return new Call<>(changed, options, leases, pin, onServed, usesSession);
         }
     }
 

@@ -51,6 +51,7 @@ public final class ClientBuilder {
     private boolean followReplacement = true;
     private boolean releaseLocksOnClose;
     private boolean batching = true;
+    private boolean writeSessions = true;
     private @Nullable Executor callbackExecutor;
     private final List<ClientObserver> observers = new ArrayList<>();
     private Duration watchIdleTimeout = Watches.IDLE_TIMEOUT;
@@ -297,6 +298,21 @@ public final class ClientBuilder {
     }
 
     /**
+     * Sets whether writes to keys and transactions use write sessions, which make them exactly-once: the client retries
+     * until the deadline, and the servers apply each write once. The default is true. Without sessions, a put or delete
+     * fails with {@link UnknownOutcomeException} if its response is lost.
+     *
+     * <p>The first write in a session rules out a downgrade of the servers to release 0.5.0.
+     *
+     * @param enabled whether to use write sessions once all servers support them
+     * @return this builder
+     */
+    public ClientBuilder writeSessions(boolean enabled) {
+        writeSessions = enabled;
+        return this;
+    }
+
+    /**
      * Sets the executor that runs callbacks attached to futures. The default is a pool of four threads. Blocking
      * calls, retries and lease renewals do not use it. Futures of locks, watches and caches have their own threads.
      *
@@ -384,7 +400,8 @@ public final class ClientBuilder {
         TimerThread timer = new TimerThread();
         Scheduler clock = callClock == null ? timer : callClock;
         Endpoints known = new Endpoints(parsed, discovery, followReplacement, clock::nanoTime);
-        CallOptions defaults = new CallOptions(deadline, consistency, null, null, null, known::newestRevision);
+        CallOptions defaults =
+                new CallOptions(deadline, consistency, null, null, null, known::newestRevision, writeSessions);
         Calls calls = new Calls(
                 known,
                 transport,

@@ -12,6 +12,7 @@ import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.ProxySafeForm;
 import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.protocol.WriteId;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.Endpoints;
@@ -62,7 +63,6 @@ final class Invocation<T> {
 
     private final Calls.Call<T> call;
     private final Operation<T> operation;
-    private final boolean retryable;
     private final @Nullable IdempotencyKey idempotencyKey;
     private final boolean wantsLeader;
     private final Endpoints endpoints;
@@ -92,6 +92,7 @@ final class Invocation<T> {
     /** The cluster that the attempts expect. Also read without the lock. */
     private volatile Cluster cluster;
 
+    private CallSession session;
     private Phase phase = Phase.DECIDING;
     /** Cancels the timer of the current phase: the attempt's timeout, or the backoff. */
     private @Nullable Runnable cancelPhaseTimer;
@@ -131,7 +132,7 @@ final class Invocation<T> {
         this.operation = call.operation();
         this.cluster = call.pin() == null ? endpoints.cluster() : call.pin().cluster();
         this.idempotencyKey = options.idempotencyKey();
-        this.retryable = operation.reads() || idempotencyKey != null;
+        this.session = new CallSession(cluster.sessions(), call.usesSession());
         this.wantsLeader = !operation.reads() || options.consistency() == Consistency.LEASE;
         this.endpoints = endpoints;
         this.leaderSearch = leaderSearch;
@@ -267,7 +268,7 @@ final class Invocation<T> {
      */
     void failOver(Endpoints among, Endpoint unresponsive, Endpoint leader, boolean isLost) {
         HttpTransport.Exchange late = currentExchangeAt(among, unresponsive);
-        if (late != null && (isLost || retryable)) {
+        if (late != null && (isLost || isRetryable())) {
             failOver(late, leader);
         }
     }
@@ -281,7 +282,7 @@ final class Invocation<T> {
         if (!abandonAttempt(late, why)) {
             return;
         }
-        if (retryable || !maybeApplied()) {
+        if (isRetryable() || !maybeApplied()) {
             attemptNext();
         } else {
             fail("leader_changed", why, null);
@@ -301,6 +302,7 @@ final class Invocation<T> {
             unfinished = exchange;
             exchange = null;
             enter(Phase.ENDED);
+            session.release();
         }
         if (unfinished != null) {
             unfinished.abort();
@@ -312,20 +314,22 @@ final class Invocation<T> {
 
     /** Tries the next server, or starts a new round after a backoff if all have been tried. */
     private void attemptNext() {
+        boolean needsStatus;
         Endpoint chosen;
         synchronized (this) {
+            needsStatus = session.needsStatus();
             chosen = endpoints.choose(wantsLeader, triedThisRound);
         }
         if (chosen == null) {
             allServersFailed();
             return;
         }
-        if (operation.reads() || !endpoints.isUncertain(chosen)) {
+        if (operation.reads() || (!needsStatus && !endpoints.isUncertain(chosen))) {
             attempt(chosen);
             return;
         }
         // Find the leader before sending a write. If the write went to an unresponsive server, its outcome would be
-        // unknown, and it might not be safe to retry.
+        // unknown, and it might not be safe to retry. The search also shows whether the cluster offers write sessions.
         searchLeader(found -> {
             Endpoint server = found.server();
             if (server != null && found.leads()) {
@@ -363,6 +367,9 @@ final class Invocation<T> {
             return false;
         }
         cluster = endpoints.cluster();
+        synchronized (this) {
+            session = new CallSession(cluster.sessions(), call.usesSession());
+        }
         if (idempotencyKey != null) {
             idempotencyKey.resetSince();
         }
@@ -383,11 +390,15 @@ final class Invocation<T> {
             tokenReadAtNanos = System.nanoTime();
             sentAtNanos = timer.nanoTime();
             isProxySafe = !endpoints.isOlderRelease(endpoint);
-            started = sender.open(endpoint, isProxySafe ? operation.proxySafe() : operation, cluster);
+            if (session.isUndecided()) {
+                possiblyApplied = 0; // Status queries do not count.
+            }
+            Operation<?> sent = session.nextAttempt(operation);
+            started = sender.open(endpoint, isProxySafe ? sent.proxySafe() : sent, cluster);
             currentEndpoint = endpoint;
             exchange = started;
             possiblyApplied++;
-            if (retryable) {
+            if (isRetryable()) {
                 long left = endNanos - sentAtNanos;
                 long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
                 cancelPhaseTimer = schedule(() -> onAttemptTimeout(started, nanos), nanos);
@@ -420,7 +431,28 @@ final class Invocation<T> {
     }
 
     private synchronized boolean maybeApplied() {
-        return possiblyApplied > 0 && !operation.reads();
+        return possiblyApplied > 0 && !operation.reads() && !session.isUndecided();
+    }
+
+    private synchronized boolean isRetryable() {
+        return operation.reads() || idempotencyKey != null || session.hasId() || session.isUndecided();
+    }
+
+    /** Records that the responding server did not apply the attempt. A proxy may have tried another one first. */
+    private synchronized void attemptWasTurnedAway(Endpoint endpoint) {
+        if (!session.mayBeRepeatedBy(endpoint)) {
+            attemptWasNotApplied();
+        }
+    }
+
+    private synchronized void attemptWasRefused(Endpoint endpoint, Outcome.Refused refused) {
+        if (session.hasId() && WriteId.isFinal(refused.problem())) {
+            possiblyApplied = 0;
+        } else if (refused.retryable()) {
+            attemptWasTurnedAway(endpoint);
+        } else {
+            attemptWasNotApplied();
+        }
     }
 
     private synchronized void attemptWasNotApplied() {
@@ -517,32 +549,44 @@ final class Invocation<T> {
             return;
         }
         endpoints.responded(endpoint, reply, wantsLeader);
+        cluster.sessions().recordOffer(reply);
         Outcome outcome = Outcome.of(reply);
-        if (outcome instanceof Outcome.Done done) {
+        if (endsStatusQuery(outcome)) {
+            cluster.sessions().recordStatus(reply);
+            attempt(endpoint);
+        } else if (outcome instanceof Outcome.Done done) {
             if (!operation.reads() && reply.leaderUrl().isEmpty()) {
                 endpoints.leaderReportedBy(endpoint, endpoint);
             }
             succeed(endpoint, done.reply());
         } else if (outcome instanceof Outcome.Redirect elsewhere) {
-            attemptWasNotApplied();
+            attemptWasTurnedAway(endpoint);
             redirected(endpoint, elsewhere.leader());
         } else if (outcome instanceof Outcome.WrongServer wrongServer) {
             attemptWasNotApplied();
             excludeEndpoint(endpoint, wrongServer.code(), OneLine.of(wrongServer.text()), null);
         } else if (outcome instanceof Outcome.Refused refused) {
-            attemptWasNotApplied();
+            attemptWasRefused(endpoint, refused);
             refused(endpoint, reply, refused);
         } else if (outcome instanceof Outcome.Unknown unknown && unknown.code().equals("idempotency_key_forgotten")) {
             attemptWasNotApplied();
             onIdempotencyKeyForgotten(endpoint, unknown);
         } else if (outcome instanceof Outcome.Unknown unknown) {
             recordFailure(endpoint, unknown.text());
-            if (retryable) {
+            if (isRetryable() && !unknown.code().equals(WriteId.FORGOTTEN)) {
                 pause(Duration.ZERO);
             } else {
                 fail(unknown.code(), unknown.text(), null);
             }
         }
+    }
+
+    /** Returns whether the attempt was a status query, and neither a retry nor a new token would change its outcome. */
+    private synchronized boolean endsStatusQuery(Outcome outcome) {
+        boolean isTransient = outcome instanceof Outcome.Unknown
+                || (outcome instanceof Outcome.Refused refused
+                        && (refused.retryable() || refused.problem().code().equals(Problem.UNAUTHENTICATED)));
+        return session.isUndecided() && !isTransient;
     }
 
     /**
@@ -575,7 +619,7 @@ final class Invocation<T> {
             return;
         }
         recordFailure(endpoint, OneLine.of(String.valueOf(failure.getMessage())));
-        if (retryable || !failure.maybeSent()) {
+        if (isRetryable() || !failure.maybeSent()) {
             attemptNext();
         } else {
             fail("no_answer", "the connection failed before a response arrived", failure);
@@ -628,6 +672,10 @@ final class Invocation<T> {
             succeed(endpoint, reply);
             return;
         }
+        if (dropsWriteId(refused.problem())) {
+            attempt(endpoint);
+            return;
+        }
         if (needsOriginalForm(refused.problem())) {
             endpoints.markOlderRelease(endpoint);
             attempt(endpoint);
@@ -651,6 +699,18 @@ final class Invocation<T> {
         } else {
             end(code.isEmpty() ? "http_" + reply.status() : code, refused);
         }
+    }
+
+    /** Continues without a write ID if a server was downgraded and no attempt can have been applied. */
+    private synchronized boolean dropsWriteId(Problem problem) {
+        if (!session.hasId() || !WriteId.isUnsupported(problem)) {
+            return false;
+        }
+        cluster.sessions().withdrawOffer();
+        if (!maybeApplied()) {
+            session.release();
+        }
+        return !session.hasId();
     }
 
     private synchronized boolean needsOriginalForm(Problem problem) {
@@ -691,6 +751,7 @@ final class Invocation<T> {
         if (call.options().consistency() == Consistency.STALE && !endpoints.followsReplacement()) {
             cluster.markServed(); // Even a cluster without a leader has now given data to the caller.
         }
+        release(); // The caller's next write can then reuse the session.
         call.onServed().accept(cluster);
         result.complete(value);
     }

@@ -168,6 +168,7 @@ final class KeyCalls {
             CallOptions options) {
         BatchEntry entry = options.fence() == null ? batchEntry : null; // Batches do not support fencing.
         return new Calls.Call<>(new Operation<>(verb, key, false, false, request, entry, decoder), options)
+                .usingSession(options.allowsSession())
                 .requiring(options.requiredLeases());
     }
 
@@ -187,7 +188,7 @@ final class KeyCalls {
             CallOptions options) {
         byte[] bytes = key.bytes();
         return Utf8.isValid(bytes)
-                ? new BatchEntry(queue, op, bytes, value, condition, options.idempotencyKey(), options.deadline())
+                ? new BatchEntry(queue, op, bytes, value, condition, options.idempotencyKey(), null, options.deadline())
                 : null;
     }
 }

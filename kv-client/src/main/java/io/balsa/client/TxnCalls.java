@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the calls for transactions and appends. These are not idempotent, so each gets a random idempotency key unless
- * the caller provides one.
+ * the caller provides one. A write ID replaces the random key.
  */
 final class TxnCalls {
     private static final int BYTES_EXPECTED = 512;
@@ -68,21 +68,22 @@ final class TxnCalls {
             CallOptions given) {
         CallOptions options = given.idempotencyKey() == null ? given.with(CallOption.exactlyOnce()) : given;
         return new Calls.Call<>(
-                new Operation<>(
-                        verb,
-                        key,
-                        false,
-                        false,
-                        () -> {
-                            Map<String, String> headers = new HashMap<>(options.headers(Precondition.NONE));
-                            if (contentType != null) {
-                                headers.put("Content-Type", contentType);
-                            }
-                            return new HttpTransport.Request("POST", target, headers, () -> body);
-                        },
-                        null,
-                        decoder),
-                options);
+                        new Operation<>(
+                                verb,
+                                key,
+                                false,
+                                false,
+                                () -> {
+                                    Map<String, String> headers = new HashMap<>(options.headers(Precondition.NONE));
+                                    if (contentType != null) {
+                                        headers.put("Content-Type", contentType);
+                                    }
+                                    return new HttpTransport.Request("POST", target, headers, () -> body);
+                                },
+                                null,
+                                decoder),
+                        options)
+                .usingSession(options.allowsSession());
     }
 
     private static byte[] body(Txn txn) {

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a write may have been applied, or may still be applied later. Retrying it without an idempotency key can
- * apply it twice, so read the current state first. With {@link CallOption#exactlyOnce}, the client retries safely until
- * the deadline.
+ * apply it twice, so read the current state first. With {@linkplain ClientBuilder#writeSessions write sessions}, the
+ * client has already retried a write to keys for as long as it could.
  */
 public final class UnknownOutcomeException extends BalsaException {
     private static final long serialVersionUID = 1L;

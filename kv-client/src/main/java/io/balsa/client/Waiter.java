@@ -52,9 +52,9 @@ final class Waiter implements AutoCloseable {
         return calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
     }
 
-    /** Runs a call, retrying transient failures. A write keeps its idempotency key across retries. */
+    /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
     <T> T call(Calls.Call<T> call) {
-        return retry(() -> calls.startBlocking(call));
+        return retry(() -> calls.startBlocking(call.usingSession(false)));
     }
 
     /** Grants a lease, which the caller must close. */

@@ -9,7 +9,8 @@
  *   <li><b>Every call has a deadline.</b> It is enforced even if all servers are down or unresponsive. The exception
  *       lists each endpoint that was tried, with its last error.
  *   <li><b>Retries never apply a write twice.</b> Reads are always retried. A write is retried only if it was certainly
- *       not applied, or if it has an idempotency key. A precondition alone is not sufficient, because a retried
+ *       not applied, or if it has an idempotency key or a {@linkplain ClientBuilder#writeSessions write session}, as
+ *       writes to keys do by default. A precondition alone is not sufficient, because a retried
  *       compare-and-set could fail on the revision written by its own first attempt.
  * </ol>
  *

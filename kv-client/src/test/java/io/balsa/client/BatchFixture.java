@@ -35,7 +35,7 @@ abstract class BatchFixture {
     @BeforeAll
     static void warmUp() throws Exception {
         try (FakeServer server = new FakeServer(BatchFixture::allWritten);
-                BalsaClient client = BalsaClient.connect(server.url())) {
+                BalsaClient client = PlainClients.connect(server.url())) {
             client.put("k", "v");
         }
     }
@@ -125,7 +125,7 @@ abstract class BatchFixture {
     }
 
     BalsaClient client(String... urls) {
-        BalsaClient client = BalsaClient.connect(urls);
+        BalsaClient client = PlainClients.connect(urls);
         opened.add(0, client);
         return client;
     }

@@ -284,7 +284,7 @@ final class BatchTest extends BatchFixture {
     void batchingCanBeTurnedOff() throws Exception {
         FakeServer server = serverHoldingFirstResponse(request -> Response.written(57));
         BalsaClient client =
-                BalsaClient.builder().endpoints(server.url()).batching(false).build();
+                PlainClients.builder().endpoints(server.url()).batching(false).build();
         opened.add(0, client);
         CompletableFuture<PutResult> first = client.putAsync("k", "v");
         awaitInFlight(first);

@@ -114,7 +114,8 @@ final class DeadlineTest {
                                 () -> Operation.getRequest(RequestTarget.path("/")),
                                 null,
                                 reply -> "done"),
-                        new CallOptions(Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1)),
+                        new CallOptions(
+                                Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1, false)),
                 one,
                 new LeaderSearch(one, noOther, clock),
                 (endpoint, operation, cluster) -> hanging,
@@ -134,7 +135,7 @@ final class DeadlineTest {
     void callFailsAtTheDeadlineAndNamesEveryUnreachableEndpoint() throws Exception {
         String one = FakeServer.refusedUrl();
         String two = FakeServer.refusedUrl();
-        try (BalsaClient client = BalsaClient.builder()
+        try (BalsaClient client = PlainClients.builder()
                 .endpoints(List.of(one, two))
                 .deadline(SECOND)
                 .build()) {
@@ -154,7 +155,7 @@ final class DeadlineTest {
         try (ServerSocket hole = FakeServer.blackHole();
                 FakeServer alive = new FakeServer(request -> Response.found("k", "v", 57))) {
             for (int i = 0; i < 4; i++) {
-                try (BalsaClient client = BalsaClient.connect(FakeServer.url(hole), alive.url())) {
+                try (BalsaClient client = PlainClients.connect(FakeServer.url(hole), alive.url())) {
                     assertThat(client.get("k", CallOption.deadline(Duration.ofSeconds(3))))
                             .isPresent();
                 }
@@ -186,7 +187,7 @@ final class DeadlineTest {
     @Test
     void writeThatNeverGotAConnectionWasNotApplied() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.builder()
+                BalsaClient client = PlainClients.builder()
                         .endpoints(List.of(FakeServer.url(hole)))
                         .connectionsPerEndpointMax(1)
                         .build()) {
@@ -208,7 +209,7 @@ final class DeadlineTest {
                     atOnce.decrementAndGet();
                     return Response.written(57);
                 });
-                BalsaClient client = BalsaClient.builder()
+                BalsaClient client = PlainClients.builder()
                         .endpoints(List.of(server.url()))
                         .connectionsPerEndpointMax(4)
                         .batching(false)
@@ -250,7 +251,7 @@ final class DeadlineTest {
     @Test
     void interruptUnblocksTheCallerAndKeepsTheInterruptFlag() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
+                BalsaClient client = PlainClients.connect(FakeServer.url(hole))) {
             Thread caller = Thread.currentThread();
             Thread interrupter = new Thread(() -> {
                 var unused = awaitRequest(hole);
@@ -268,7 +269,7 @@ final class DeadlineTest {
         CountDownLatch release = new CountDownLatch(1);
         try (ServerSocket hole = FakeServer.blackHole();
                 BalsaClient client =
-                        BalsaClient.builder().endpoints(FakeServer.url(hole)).build()) {
+                        PlainClients.builder().endpoints(FakeServer.url(hole)).build()) {
 
             CountDownLatch blocked = new CountDownLatch(1);
             client.calls.leases().schedule(Duration.ZERO, () -> {
@@ -285,7 +286,7 @@ final class DeadlineTest {
     @Test
     void closeFailsInFlightCallsAndFreesThreadsAndConnections() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole()) {
-            BalsaClient client = BalsaClient.connect(FakeServer.url(hole));
+            BalsaClient client = PlainClients.connect(FakeServer.url(hole));
             var write = client.putAsync("k", "v");
             var read = client.getAsync("k");
             try (var one = awaitRequest(hole);

@@ -100,7 +100,7 @@ final class IdempotentWriteTest {
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = BalsaClient.connect(urls);
+        BalsaClient client = PlainClients.connect(urls);
         opened.add(0, client);
         return client;
     }

@@ -56,7 +56,7 @@ final class InvocationTest {
         Invocation<String> write = new Invocation<>(
                 new Calls.Call<>(
                         new Operation<>("put", null, false, false, () -> request, null, decoder),
-                        new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0)),
+                        new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, false)),
                 endpoints,
                 new LeaderSearch(endpoints, transport, clock),
                 (endpoint, operation, cluster) -> transport.open(endpoint, request),

@@ -39,7 +39,7 @@ final class LeaderMonitorTest {
         second = server(request -> request.target().equals("/v1/status")
                 ? status("follower")
                 : Response.redirect(first.url() + request.target()));
-        client = BalsaClient.connect(first.url(), second.url());
+        client = PlainClients.connect(first.url(), second.url());
         opened.add(0, client);
         client.put("k", "v");
     }
@@ -186,7 +186,7 @@ final class LeaderMonitorTest {
         CompletableFuture<PutResult> write;
         do {
             // While nobody leads, a write goes to whoever answered last.
-            BalsaClient fresh = BalsaClient.connect(second.url(), slow.url());
+            BalsaClient fresh = PlainClients.connect(second.url(), slow.url());
             opened.add(0, fresh);
             write = fresh.putAsync("k", "v", PATIENT);
             CompletableFuture.anyOf(write, slowIsAsked).get();

@@ -120,7 +120,7 @@ final class LeaderSearchTest {
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = BalsaClient.connect(urls);
+        BalsaClient client = PlainClients.connect(urls);
         opened.add(0, client);
         return client;
     }

@@ -23,9 +23,9 @@ public final class ManualClock implements Scheduler {
     private long nowNanos;
     private long sequence;
 
-    /** Returns a builder for a client that uses this clock. */
+    /** Returns a builder for a client that uses this clock, and sends no status query before its first write. */
     public ClientBuilder client(String... urls) {
-        return BalsaClient.builder()
+        return PlainClients.builder()
                 .endpoints(urls)
                 .connectTimeout(Duration.ofSeconds(30))
                 .callClock(this);

@@ -67,7 +67,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     private BalsaClient observed(ClientObserver observer, String... urls) {
-        BalsaClient client = BalsaClient.builder()
+        BalsaClient client = PlainClients.builder()
                 .endpoints(urls)
                 .observer(observer)
                 .deadline(Duration.ofSeconds(20))
@@ -169,7 +169,7 @@ final class ObserverTest extends BatchFixture {
                 throw new IllegalStateException("as the test asked");
             }
         };
-        BalsaClient client = BalsaClient.builder()
+        BalsaClient client = PlainClients.builder()
                 .endpoints(server.url())
                 .observer(broken)
                 .observer(new Diary())

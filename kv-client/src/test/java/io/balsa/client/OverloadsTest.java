@@ -29,7 +29,7 @@ final class OverloadsTest {
     @BeforeEach
     void start() throws Exception {
         server = new FakeServer(request -> Response.written(57));
-        client = BalsaClient.connect(server.url());
+        client = PlainClients.connect(server.url());
     }
 
     @AfterEach

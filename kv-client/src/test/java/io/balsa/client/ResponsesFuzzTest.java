@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** What servers answer, or whoever answers in their place: each reader takes it, or says that it is not what the contract says. */
 final class ResponsesFuzzTest implements FuzzTest {
     private static final CallOptions OPTIONS =
-            new CallOptions(Duration.ofSeconds(5), Consistency.LINEARIZABLE, null, null, null, () -> 0);
+            new CallOptions(Duration.ofSeconds(5), Consistency.LINEARIZABLE, null, null, null, () -> 0, false);
     private static final Txn TXN = Txn.when(Txn.absent("a"))
             .then(Txn.put("a", "x"), Txn.delete("b"), Txn.get("c"), Txn.increment("d", 1))
             .otherwise(Txn.get("a"));

@@ -298,7 +298,7 @@ final class RetryTest {
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = BalsaClient.connect(urls);
+        BalsaClient client = PlainClients.connect(urls);
         opened.add(0, client);
         return client;
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 /** Exposes the client's encoding of a transaction to the server's tests. */
 public final class SentTxn {
     private static final CallOptions OPTIONS =
-            new CallOptions(Duration.ofSeconds(5), Consistency.LINEARIZABLE, null, null, null, () -> 0);
+            new CallOptions(Duration.ofSeconds(5), Consistency.LINEARIZABLE, null, null, null, () -> 0, false);
 
     private SentTxn() {}
 

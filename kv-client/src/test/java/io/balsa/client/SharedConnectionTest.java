@@ -34,7 +34,7 @@ final class SharedConnectionTest {
                     otherIsAsked.countDown();
                     return Response.json(200, "{}");
                 });
-                BalsaClient client = BalsaClient.builder()
+                BalsaClient client = PlainClients.builder()
                         .endpoints(server.url())
                         .connectionsPerEndpointMax(1)
                         .callbackExecutor(toBeTold::add)

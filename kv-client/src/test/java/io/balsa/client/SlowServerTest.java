@@ -29,7 +29,7 @@ final class SlowServerTest {
         try (ServerSocket silent = FakeServer.blackHole();
                 FakeServer follower = new FakeServer(
                         serving("follower", 2, Response.written(58).with("Raft-Leader-Url", FakeServer.url(silent))));
-                BalsaClient client = BalsaClient.connect(FakeServer.url(silent), follower.url())) {
+                BalsaClient client = PlainClients.connect(FakeServer.url(silent), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
         }
@@ -41,7 +41,7 @@ final class SlowServerTest {
         FakeServer.Script leading = serving("leader", 1, Response.written(57));
         try (FakeServer deposed = new FakeServer(leading);
                 FakeServer follower = new FakeServer(serving("follower", 1, Response.redirect(deposed.url())));
-                BalsaClient client = BalsaClient.connect(deposed.url(), follower.url())) {
+                BalsaClient client = PlainClients.connect(deposed.url(), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
             deposed.script(request -> {
                 if (request.method().equals("PUT")) {
@@ -66,7 +66,7 @@ final class SlowServerTest {
                 : absent;
         try (FakeServer one = new FakeServer(script);
                 FakeServer other = new FakeServer(script);
-                BalsaClient client = BalsaClient.connect(one.url(), other.url())) {
+                BalsaClient client = PlainClients.connect(one.url(), other.url())) {
             for (int i = 0; i < 4; i++) {
                 assertThat(client.get("k", PATIENT)).isEmpty();
             }

@@ -60,7 +60,7 @@ final class TokenTest {
 
     private static ClientBuilder to(FakeServer... servers) {
         String[] urls = List.of(servers).stream().map(FakeServer::url).toArray(String[]::new);
-        return BalsaClient.builder().endpoints(urls).deadline(LONG);
+        return PlainClients.builder().endpoints(urls).deadline(LONG);
     }
 
     private Path file(String text) throws Exception {
@@ -111,7 +111,7 @@ final class TokenTest {
 
     @Test
     void unusableTokenIsRejectedWithoutLeakingIt() throws Exception {
-        ClientBuilder builder = BalsaClient.builder().endpoints("http://never.asked.example");
+        ClientBuilder builder = PlainClients.builder().endpoints("http://never.asked.example");
         Path none = directory.resolve("none");
         assertThatThrownBy(() -> builder.tokenFile(none).build())
                 .isInstanceOf(IllegalArgumentException.class)

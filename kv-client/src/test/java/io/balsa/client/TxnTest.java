@@ -230,7 +230,7 @@ final class TxnTest {
     }
 
     private BalsaClient client(FakeServer server) {
-        BalsaClient client = BalsaClient.connect(server.url());
+        BalsaClient client = PlainClients.connect(server.url());
         opened.add(0, client);
         return client;
     }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -95,7 +96,12 @@ final class ClientTxnTest {
         try (ProcessCluster cluster = ProcessCluster.start("client-forgotten", 1, "standard");
                 TcpProxy proxy = new TcpProxy(
                         Ports.free(), cluster.servers().get(0).http().getPort());
-                BalsaClient cutOff = client(List.of("http://127.0.0.1:" + proxy.port()));
+                BalsaClient cutOff = BalsaClient.builder()
+                        .endpoints("http://127.0.0.1:" + proxy.port())
+                        .deadline(Duration.ofMinutes(2))
+                        .discovery(false)
+                        .writeSessions(false)
+                        .build();
                 BalsaClient busy = client(cluster)) {
             assertThat(cutOff.counter("n").add(1)).isEqualTo(1);
             proxy.cut(TcpProxy.Direction.BACK);
@@ -125,7 +131,8 @@ final class ClientTxnTest {
     private static void rememberOthers(BalsaClient client) {
         List<CompletableFuture<?>> window = new ArrayList<>();
         for (int i = 0; i <= REMEMBERED; i++) {
-            window.add(client.putAsync("other", "x", CallOption.exactlyOnce()));
+            window.add(client.putAsync(
+                    "other", "x", CallOption.idempotencyKey(UUID.randomUUID().toString())));
             if (window.size() == 4_096) {
                 window.forEach(CompletableFuture::join);
                 window.clear();

@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.bind.Name;
  * @param consistency Consistency level of reads.
  * @param tls TLS settings.
  * @param followReplacement Whether to continue in a cluster that has replaced the original one, as after a restore.
+ * @param writeSessions Whether writes are exactly-once. Their first use rules out a downgrade of the servers to 0.5.0.
  */
 @ConfigurationProperties("balsa")
 public record BalsaProperties(
@@ -32,14 +33,15 @@ public record BalsaProperties(
         @DefaultValue("5s") Duration deadline,
         @DefaultValue("linearizable") Consistency consistency,
         @DefaultValue Tls tls,
-        @DefaultValue("true") boolean followReplacement) {
+        @DefaultValue("true") boolean followReplacement,
+        @DefaultValue("true") boolean writeSessions) {
 
     /** Binds the properties. */
     @ConstructorBinding
     public BalsaProperties {}
 
     /**
-     * Creates the properties of a client that follows a replacement.
+     * Creates the properties of a client that follows a replacement and uses write sessions.
      *
      * @param endpoints the server URLs
      * @param token the authentication token
@@ -55,7 +57,7 @@ public record BalsaProperties(
             Duration deadline,
             Consistency consistency,
             Tls tls) {
-        this(endpoints, token, tokenFile, deadline, consistency, tls, true);
+        this(endpoints, token, tokenFile, deadline, consistency, tls, true, true);
     }
 
     /**

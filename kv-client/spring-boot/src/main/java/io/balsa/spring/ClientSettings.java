@@ -27,6 +27,7 @@ record ClientSettings(
     void applyTo(ClientBuilder builder) {
         builder.deadline(properties.deadline())
                 .consistency(properties.consistency())
+                .writeSessions(properties.writeSessions())
                 .followReplacement(properties.followReplacement());
         if (properties.token() != null && !properties.token().isBlank()) {
             builder.token(properties.token().strip());

@@ -26,6 +26,7 @@ final class ClientMetricsTest {
     void callsAreTimedByKindAndOutcomeAndServer() throws Exception {
         try (SingleKeyServer server = new SingleKeyServer()) {
             try (BalsaClient client = BalsaClient.builder()
+                    .writeSessions(false)
                     .endpoints(server.url())
                     .observer(ClientMetrics.in(registry))
                     .build()) {

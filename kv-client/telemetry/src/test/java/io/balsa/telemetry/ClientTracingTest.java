@@ -46,6 +46,7 @@ final class ClientTracingTest {
         Span parent = sdk.getTracer("test").spanBuilder("request").startSpan();
         try (SingleKeyServer server = new SingleKeyServer();
                 BalsaClient client = BalsaClient.builder()
+                        .writeSessions(false)
                         .endpoints(server.url())
                         .observer(new ClientTracing(sdk))
                         .build()) {

@@ -71,7 +71,7 @@ public final class DelCommand implements Callable<Integer> {
 
     @Option(
             names = "--exactly-once",
-            description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
+            description = "Retry safely even without write sessions, by sending a random Idempotency-Key.")
     private boolean exactlyOnce;
 
     @Option(names = "--dry-run", description = "List the keys that would be deleted, without deleting them.")

@@ -80,7 +80,7 @@ public final class PutCommand implements Callable<Integer> {
 
     @Option(
             names = "--exactly-once",
-            description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
+            description = "Retry safely even without write sessions, by sending a random Idempotency-Key.")
     private boolean exactlyOnce;
 
     static final class Condition {

@@ -85,6 +85,15 @@ public final class ClientOptions {
     private Consistency consistency = Consistency.LINEARIZABLE;
 
     @Option(
+            names = "--write-sessions",
+            arity = "1",
+            paramLabel = "true|false",
+            defaultValue = "${env:BALSA_WRITE_SESSIONS:-true}",
+            description = "Whether writes are exactly-once, which rules out a downgrade of the servers to 0.5.0."
+                    + " Can also be set with BALSA_WRITE_SESSIONS. Default: true")
+    private boolean writeSessions = true;
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
@@ -111,6 +120,7 @@ public final class ClientOptions {
                 .endpoints(endpoints)
                 .deadline(timeout)
                 .consistency(consistency)
+                .writeSessions(writeSessions)
                 .followReplacement(false);
         Path trusted = file(authorities);
         if (trusted != null) {
@@ -205,6 +215,7 @@ public final class ClientOptions {
         variables.put("BALSA_CERT", absolute(certificate));
         variables.put("BALSA_KEY", absolute(key));
         variables.put("BALSA_TOKEN_FILE", absolute(tokenFile));
+        variables.put("BALSA_WRITE_SESSIONS", String.valueOf(writeSessions));
         return variables;
     }
 

@@ -190,6 +190,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 response.headers().get(HttpHeaderNames.LOCATION, ""),
                 response.headers().get(HttpHeaderNames.RETRY_AFTER, ""),
                 number(response.headers().get("Kv-Revision")),
+                number(response.headers().get("Kv-Write-Since")),
                 response.headers().get("Raft-Leader-Url", ""),
                 response.headers().get(HttpHeaderNames.DATE, ""),
                 length == body.length ? body : Arrays.copyOf(body, length));

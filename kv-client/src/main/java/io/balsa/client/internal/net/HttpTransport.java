@@ -95,14 +95,22 @@ public interface HttpTransport extends AutoCloseable {
      * @param location the {@code Location} header, or empty
      * @param retryAfter the {@code Retry-After} header, or empty
      * @param revision the store revision that the response reports, or -1
+     * @param writeSince the log index for new write IDs, or -1 if the response does not offer write sessions
      * @param leaderUrl the leader's URL if a follower forwarded the request, otherwise empty
      * @param date the {@code Date} header, or empty
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Reply(
-            int status, String location, String retryAfter, long revision, String leaderUrl, String date, byte[] body) {
+            int status,
+            String location,
+            String retryAfter,
+            long revision,
+            long writeSince,
+            String leaderUrl,
+            String date,
+            byte[] body) {
         public Reply(int status, String location, String retryAfter, long revision, byte[] body) {
-            this(status, location, retryAfter, revision, "", "", body);
+            this(status, location, retryAfter, revision, -1, "", "", body);
         }
 
         public Reply(int status, String location, String retryAfter, byte[] body) {

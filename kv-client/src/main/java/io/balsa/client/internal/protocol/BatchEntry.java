@@ -22,6 +22,7 @@ public record BatchEntry(
         byte @Nullable [] value,
         Precondition condition,
         @Nullable IdempotencyKey idempotencyKey,
+        @Nullable WriteId writeId,
         Duration timeout) {
     /**
      * The batch queues. Only operations of one queue share a batch, so that a slow read cannot delay a write, and
@@ -60,13 +61,18 @@ public record BatchEntry(
                 null,
                 Precondition.NONE,
                 null,
+                null,
                 timeout);
+    }
+
+    BatchEntry with(WriteId id) {
+        return new BatchEntry(queue, op, key, value, condition, null, id, timeout);
     }
 
     /** Returns an upper bound on the size in either {@link BatchFormat}. Escaping expands a key byte to at most six bytes. */
     public int bytesMax() {
         int valueBytes = value == null ? 0 : value.length;
-        int idBytes = idempotencyKey == null ? 0 : idempotencyKey.text.length();
+        int idBytes = writeId != null ? WriteId.BYTES : idempotencyKey == null ? 0 : idempotencyKey.text.length();
         return FRAME_BYTES_MAX
                 + JsonBytes.TEXT_BYTES_MORE
                 + 6 * key.length
@@ -87,6 +93,9 @@ public record BatchEntry(
             json.value(value);
         }
         json.raw(condition.json());
+        if (writeId != null) {
+            json.raw(",\"writeId\":\"").raw(writeId.toHex()).raw("\"");
+        }
         if (idempotencyKey != null) {
             json.raw(",\"idempotencyKey\":");
             json.text(JsonBytes.ascii(idempotencyKey.text), Integer.MAX_VALUE);

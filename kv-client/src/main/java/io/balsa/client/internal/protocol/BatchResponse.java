@@ -86,6 +86,7 @@ public final class BatchResponse {
                 location,
                 retryAfter,
                 batch.revision(),
+                batch.writeSince(),
                 batch.leaderUrl(),
                 batch.date(),
                 Arrays.copyOfRange(batch.body(), from, to));

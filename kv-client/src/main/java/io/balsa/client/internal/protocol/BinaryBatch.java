@@ -23,6 +23,7 @@ final class BinaryBatch {
     private static final byte IF_MATCH = 4;
     private static final byte IF_NONE_MATCH = 5;
     private static final byte IDEMPOTENCY_KEY = 6;
+    private static final byte WRITE_ID = 10;
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Field(byte tag, byte[] content) {}
@@ -68,6 +69,9 @@ final class BinaryBatch {
         }
         if (entry.idempotencyKey() != null) {
             fields.add(new Field(IDEMPOTENCY_KEY, JsonBytes.ascii(entry.idempotencyKey().text)));
+        }
+        if (entry.writeId() != null) {
+            fields.add(new Field(WRITE_ID, entry.writeId().toBytes()));
         }
         return fields;
     }

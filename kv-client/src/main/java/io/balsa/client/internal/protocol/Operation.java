@@ -82,6 +82,13 @@ public record Operation<T>(
                 verb, key, reads, acceptsNotFound, () -> ProxySafeForm.of(request.get()), batchEntry, decoder, headers);
     }
 
+    /** Returns a copy whose requests carry the write ID in place of any idempotency key. */
+    public Operation<T> with(WriteId id) {
+        BatchEntry entry = batchEntry == null ? null : batchEntry.with(id);
+        return new Operation<>(
+                verb, key, reads, acceptsNotFound, () -> id.addTo(request.get()), entry, decoder, headers);
+    }
+
     /** Returns whether an error response is a valid result, namely a missing key for a read. */
     public boolean isValidResult(Problem problem) {
         return acceptsNotFound && problem.code().equals("key_not_found");

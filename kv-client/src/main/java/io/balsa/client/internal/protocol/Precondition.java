@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param json the same precondition as a JSON fragment for a batch entry
  */
 public record Precondition(@Nullable String header, String value, long modRevision, String json) {
+    static final String KEY = "Idempotency-Key";
+
     /** The header that accompanies idempotency keys; see {@link IdempotencyKey#since}. */
     public static final String SINCE = "Idempotency-Since";
 
@@ -42,7 +44,7 @@ public record Precondition(@Nullable String header, String value, long modRevisi
             return header == null ? Map.of() : Map.of(header, value);
         }
         Map<String, String> headers = new HashMap<>();
-        headers.put("Idempotency-Key", idempotencyKey.text);
+        headers.put(KEY, idempotencyKey.text);
         headers.put(SINCE, String.valueOf(idempotencyKey.since()));
         if (header != null) {
             headers.put(header, value);

@@ -45,14 +45,17 @@ public final class ProxySafeForm {
 
     /** Returns whether {@code problem} is an older server's rejection of the rewritten request of an operation. */
     public static boolean isUnsupported(Operation<?> original, Problem problem) {
-        boolean isUnknownForm = switch (problem.code()) {
+        return isUnknownForm(problem) && isRewritten(original.request().get());
+    }
+
+    static boolean isUnknownForm(Problem problem) {
+        return switch (problem.code()) {
             case "method_not_allowed", "not_found" -> true;
             case "bad_request" ->
                 problem.detail().startsWith("unknown parameter")
                         || problem.detail().contains("' is not known to ");
             default -> false;
         };
-        return isUnknownForm && isRewritten(original.request().get());
     }
 
     private static boolean isRewritten(HttpTransport.Request request) {

@@ -15,6 +15,7 @@ public final class Cluster implements ExpectedCluster {
     public static final String REPLACED = "cluster_replaced";
 
     private final Endpoints endpoints;
+    private final WriteSessions sessions;
     private final AtomicLong responses = new AtomicLong();
     private volatile String uuid;
     private volatile boolean hasServed;
@@ -23,7 +24,12 @@ public final class Cluster implements ExpectedCluster {
 
     Cluster(Endpoints endpoints, String uuid) {
         this.endpoints = endpoints;
+        this.sessions = new WriteSessions(endpoints::nanoTime);
         this.uuid = uuid;
+    }
+
+    public WriteSessions sessions() {
+        return sessions;
     }
 
     @Override

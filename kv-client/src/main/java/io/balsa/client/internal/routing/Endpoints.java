@@ -85,6 +85,10 @@ public final class Endpoints {
         return cluster;
     }
 
+    long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
     synchronized boolean isConfigured(Endpoint endpoint) {
         return known.subList(0, configured).contains(endpoint);
     }

@@ -176,8 +176,9 @@ public final class LeaderSearch {
             if (queried.put(server, this) != null) {
                 return;
             }
+            Cluster cluster = endpoints.cluster();
             HttpTransport.Exchange request =
-                    transport.open(server, Operation.getRequest(STATUS).expecting(endpoints.cluster()));
+                    transport.open(server, Operation.getRequest(STATUS).expecting(cluster));
             AtomicBoolean late = new AtomicBoolean();
             Runnable disarm = timer.arm(REQUEST_TIMEOUT, () -> {
                 if (!request.abortUnsent(NO_CONNECTION)) {
@@ -190,6 +191,9 @@ public final class LeaderSearch {
             }
             var unused = request.reply().whenComplete((reply, failure) -> {
                 disarm.run();
+                if (reply != null && reply.status() == 200) {
+                    cluster.sessions().recordStatus(reply);
+                }
                 Round waiting = Objects.requireNonNullElse(queried.remove(server), this);
                 if (late.get() && !waiting.hasForwarder()) {
                     waiting.query(server);

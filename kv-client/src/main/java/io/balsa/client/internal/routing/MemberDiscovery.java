@@ -142,11 +142,15 @@ public final class MemberDiscovery {
     }
 
     private void get(HttpTransport transport, Endpoint server, String path, Consumer<View> then) {
+        Cluster cluster = endpoints.cluster();
         HttpTransport.Exchange exchange = transport.open(
-                server, Operation.getRequest(RequestTarget.path(path)).expecting(endpoints.cluster()));
+                server, Operation.getRequest(RequestTarget.path(path)).expecting(cluster));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();
+            if (reply != null && reply.writeSince() >= 0) {
+                cluster.sessions().recordStatus(reply);
+            }
             then.accept(View.of(reply));
         });
         exchange.start();
