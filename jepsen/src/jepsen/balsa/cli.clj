@@ -51,6 +51,8 @@
     :default "proxies" :validate [#{"proxies" "netns"} "must be proxies or netns"]]
    [nil "--via ROUTE" "How the Java client connects: direct, proxy (a TCP load balancer), or nginx (with its defaults)"
     :default "direct" :validate [#{"direct" "proxy" "nginx"} "must be direct, proxy or nginx"]]
+   [nil "--without-sessions" "Turn off the Java client's write sessions"]
+   [nil "--nginx-directives TEXT" "Add these directives to the location block of --via nginx"]
    [nil "--etcd PROGRAM" "Run a jetcd workload against this etcd executable instead of Balsa (requires --net netns)"
     :validate [#(.canExecute (io/file %)) "must be the absolute path of an executable"]]
    [nil "--jar FILE" "Run the servers from this jar instead of the current build"

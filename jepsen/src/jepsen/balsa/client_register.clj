@@ -41,7 +41,8 @@
 (defrecord JavaClient [balsa]
   client/Client
   (open! [this test node]
-    (assoc this :balsa (base/connect {:url (client/server test node), :consistency "LINEARIZABLE"})))
+    (assoc this :balsa (base/connect {:url (client/server test node), :consistency "LINEARIZABLE"
+                                      :without-sessions (:without-sessions test)})))
 
   (invoke! [_ test op]
     (client/invoke! (register/->RegisterClient (partial call! balsa)) test op))

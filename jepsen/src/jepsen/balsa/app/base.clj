@@ -11,10 +11,11 @@
 
 (defn connect
   "Returns a new client. The consistency is the default for its reads."
-  ^BalsaClient [{:keys [url consistency]}]
+  ^BalsaClient [{:keys [url consistency without-sessions]}]
   (-> (BalsaClient/builder)
       (.endpoints ^"[Ljava.lang.String;" (into-array String [url]))
       (.consistency (Consistency/valueOf consistency))
+      (.writeSessions (not without-sessions))
       .build))
 
 (defn outcome

@@ -13,6 +13,7 @@
         proxy-url (:url balancer nginx-url)
         settings (assoc settings
                         :url (or proxy-url (db/url test node))
+                        :without-sessions (:without-sessions test)
                         :consistency (if (= node (first nodes)) "STALE" "LINEARIZABLE"))
         start! #(program/start! test (when-not proxy-url node) main (pr-str settings))]
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))

@@ -37,6 +37,7 @@ public final class BugZoo {
         bugs.addAll(WatchBugs.all());
         bugs.addAll(TtlBugs.all());
         bugs.addAll(RenewalBugs.all());
+        bugs.addAll(SessionBugs.all());
         bugs.addAll(LockBugs.all());
         bugs.addAll(AccessBugs.all());
         bugs.addAll(UpgradeBugs.all());

@@ -67,13 +67,16 @@ final class Events implements AutoCloseable {
     }
 
     void runNext() throws Exception {
-        // Faulty requests come in five kinds, so they are drawn more often.
+        // Faulty requests come in six kinds, so they are drawn more often.
         Kind kind = random.nextInt(4) == 0
                 ? Kind.FAULTY_REQUESTS
                 : any(Stream.of(Kind.values()).filter(this::isPossible).toList());
         long millis = 1_000L + random.nextInt(7_000);
         LocalNode node = any(own);
         world.log(kind + ", with " + node.id + " and " + millis + " ms");
+        if (kind != Kind.KILLED_SERVER && kind != Kind.TRANSFER) {
+            world.onlyFailoversSinceMillis = Long.MAX_VALUE;
+        }
         switch (kind) {
             case FAULTY_REQUESTS -> faultyRequests(millis);
             case OUTAGE -> only(List.of(), millis);
@@ -90,6 +93,7 @@ final class Events implements AutoCloseable {
             case RESTORE -> restore();
             case OLD_CLUSTER_RETURNS -> only(clusters.home, millis);
         }
+        world.onlyFailoversSinceMillis = Math.min(world.onlyFailoversSinceMillis, world.time.millis());
         world.check(
                 areClientsInOwnCluster(), Property.STAYS_IN_ITS_CLUSTER, "a client uses another cluster than " + uuid);
     }

@@ -18,6 +18,7 @@ import io.balsa.kv.QueryResult;
 import io.balsa.linearizability.History;
 import io.balsa.linearizability.LinearizabilityChecker;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +31,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Concurrent key calls and transactions on a few keys, whose history must be linearizable, and writes with a lease. */
 final class KeyWorkload implements Workload {
+    /** Outlasts an election, which takes real time. */
+    private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(40));
+
     private final World world;
     private final History history;
     private final AtomicInteger operations = new AtomicInteger();
     private final Map<String, Long> lastSeen = new ConcurrentHashMap<>();
 
     /** A key that belongs to one cluster. */
-    private record Register(BalsaClient client, String cluster, String key) {
+    private record Register(BalsaClient client, String cluster, String key, CallOption deadline) {
         /** Exempt, by "Another cluster" in the client's guide: a call may continue in a restored cluster. */
         boolean isCurrent() {
             return ClientInternals.clusterUuid(client).equals(cluster);
@@ -55,23 +59,32 @@ final class KeyWorkload implements Workload {
             return;
         }
         String cluster = ClientInternals.clusterUuid(client);
+        long begin = world.time.millis();
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
             Register register = new Register(
-                    client, cluster, world.prefix + cluster + "/" + world.round / 2 + "/" + random.nextInt(3));
+                    client,
+                    cluster,
+                    world.prefix + cluster + "/" + world.round / 2 + "/" + random.nextInt(3),
+                    mustSucceed(begin) ? PATIENT : CallOption.deadline(Duration.ofSeconds(5)));
             calls.add(random.nextInt(3) == 0 ? read(register) : write(register, random.nextInt(3)));
         }
         try {
             CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).join();
         } catch (CompletionException failed) {
+            world.check(!mustSucceed(begin), Property.FAILOVER_FAILS_NO_CALL, failed);
             throw failed.getCause() instanceof BalsaException known ? known : failed;
         }
+    }
+
+    private boolean mustSucceed(long beginMillis) {
+        return world.network.hasSessions && beginMillis > world.onlyFailoversSinceMillis;
     }
 
     private CompletableFuture<?> read(Register register) {
         Key key = Key.of(register.key());
         int id = history.invoke(operations.incrementAndGet(), new Query.Get(key));
-        return register.client().getAsync(register.key()).whenComplete((found, failure) -> {
+        return register.client().getAsync(register.key(), register.deadline()).whenComplete((found, failure) -> {
             if (failure != null || !register.isCurrent()) {
                 history.fail(id);
                 return;
@@ -100,9 +113,14 @@ final class KeyWorkload implements Workload {
         int id = history.invoke(
                 number, new Command.Put(Key.of(key), StandardCharsets.UTF_8.encode(value), condition, false));
         CompletableFuture<PutResult> call = switch (kind) {
-            case 0 -> client.putAsync(key, value);
-            case 1 -> client.commitAsync(Txn.when().then(Txn.put(key, value))).thenApply(result -> result.put(0));
-            default -> expected == 0 ? client.createAsync(key, value) : client.compareAndSetAsync(key, value, expected);
+            case 0 -> client.putAsync(key, value, register.deadline());
+            case 1 ->
+                client.commitAsync(Txn.when().then(Txn.put(key, value)), register.deadline())
+                        .thenApply(result -> result.put(0));
+            default ->
+                expected == 0
+                        ? client.createAsync(key, value, register.deadline())
+                        : client.compareAndSetAsync(key, value, expected, register.deadline());
         };
         return call.whenComplete((put, failure) -> record(
                         id, register, put, failure instanceof CompletionException ? failure.getCause() : failure))

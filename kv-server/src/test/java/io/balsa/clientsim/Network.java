@@ -16,12 +16,15 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Everything between the clients and the servers: addresses, a host name, proxies and their faults. Thread-safe. */
 final class Network implements AutoCloseable {
     private static final String HOST = "balsa.test";
     private static final long DNS_CACHE_MILLIS = 30_000;
+    private static final Pattern KEY_CALL = Pattern.compile("/v1/(kv|txn|batch).*");
 
     /** How the clients reach the servers. Only with {@code DIRECT} can they use the advertised addresses. */
     enum Route {
@@ -41,7 +44,9 @@ final class Network implements AutoCloseable {
         LOST_RESPONSE,
         LATE_REQUEST,
         LATE_RESPONSE,
-        REPEATED_REQUEST
+        REPEATED_REQUEST,
+        /** A copy of an earlier key call arrives before the request. */
+        LATE_COPY
     }
 
     /** Is told of each response that is passed to a client. */
@@ -55,6 +60,9 @@ final class Network implements AutoCloseable {
     /** Hits a third of the requests. */
     volatile Fault fault = Fault.NONE;
 
+    /** Whether the clients use write sessions, so that any key write or transaction may be repeated. */
+    volatile boolean hasSessions;
+
     volatile long latencyMillis;
     volatile Tap tap = (request, server) -> {};
 
@@ -62,6 +70,7 @@ final class Network implements AutoCloseable {
     private final Random random;
     private final List<HttpProxy> proxies = new ArrayList<>();
     private final Set<HttpProxy.Link> withheld = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<HttpProxy.Request> copied = new AtomicReference<>();
     private final int namePort = Ports.free();
     private volatile List<LocalNode> servers;
 
@@ -107,6 +116,7 @@ final class Network implements AutoCloseable {
                 : proxies.stream().map(HttpProxy::url).toList();
         return ClientInternals.withResolver(time.clock.client(), this::resolve)
                 .endpoints(urls)
+                .writeSessions(hasSessions)
                 .connectTimeout(Duration.ofSeconds(1))
                 .token("balsa_" + String.valueOf(number).repeat(43));
     }
@@ -166,8 +176,13 @@ final class Network implements AutoCloseable {
             throw new IOException("lost");
         }
         withhold(request, client, server, drawn == Fault.LATE_REQUEST ? random.nextInt(6_000) : latencyMillis);
-        if (drawn == Fault.REPEATED_REQUEST && !request.method().equals("POST")) {
+        boolean isProtected = hasSessions && KEY_CALL.matcher(request.path()).matches();
+        if (drawn == Fault.REPEATED_REQUEST && (isProtected || !request.method().equals("POST"))) {
             client.send(server.httpPort, request).close();
+        }
+        HttpProxy.Request earlier = drawn == Fault.LATE_COPY && isProtected ? copied.getAndSet(request) : null;
+        if (earlier != null) {
+            client.send(server.httpPort, earlier).close();
         }
         try (HttpProxy.Response response = client.send(server.httpPort, request)) {
             if (drawn == Fault.LOST_RESPONSE) {

@@ -10,6 +10,8 @@ enum Property {
     /** No lock, election or semaphore has too many holders, and no party passes a barrier alone. */
     EXCLUSION,
     SHORT_OUTAGE_LOSES_NO_LOCK,
+    /** With write sessions, a killed server or a transfer fails no key call. */
+    FAILOVER_FAILS_NO_CALL,
     /** A listener's copy equals its cache, and both equal the store. */
     COPIES_AGREE,
     BOUNDED_THREADS,

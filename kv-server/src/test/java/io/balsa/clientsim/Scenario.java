@@ -66,11 +66,13 @@ final class Scenario {
     }
 
     private void openClients() {
+        world.network.hasSessions = random.nextInt(4) > 0;
         workloads.add(new KeyWorkload(world));
         Stream.of(new ListWorkload(world), new RecipeWorkload(world), new CacheWorkload(world))
                 .filter(workload -> random.nextInt(4) > 0)
                 .forEach(workloads::add);
-        world.log(world.network.route + " with "
+        world.log(world.network.route
+                + (world.network.hasSessions ? " with write sessions and " : " with ")
                 + workloads.stream()
                         .map(workload -> workload.getClass().getSimpleName())
                         .toList());

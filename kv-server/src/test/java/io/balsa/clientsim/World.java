@@ -31,6 +31,9 @@ final class World implements AutoCloseable {
     /** Increases with each event. */
     volatile int round;
 
+    /** Since when the only faults have been killed servers and transfers; in the future during other faults. */
+    volatile long onlyFailoversSinceMillis;
+
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("application"));
     private final List<String> steps = new CopyOnWriteArrayList<>();
     private final Map<Property, String> violations = new ConcurrentSkipListMap<>();

@@ -104,6 +104,7 @@ final class RollingUpgrade implements AutoCloseable {
                 if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
                     violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
                 }
+                violations.addAll(SessionsCheck.write(running.values(), true, false));
                 replace(step.id(), step.build(), step.isWiped(), load);
                 if (held != null) {
                     held.verify();
@@ -145,11 +146,12 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
-    /** Activates the newest command version, after checking that the upgrade alone has not ruled out a downgrade. */
+    /** Turns history on, after checking that the upgrade alone has not ruled out a downgrade. */
     private List<String> turnHistoryOn(@Nullable LargeHistory history, Load load)
             throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         if (Releases.hasVersion7(released.name())) {
+            violations.addAll(SessionsCheck.write(running.values(), false, false));
             replace("n1", released, false, load);
             violations.addAll(writeAndReplay(history));
             replace("n1", current, false, load);
@@ -158,10 +160,12 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
-    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it without version 8. */
+    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it once write sessions are active. */
     private List<String> checkDowngrade() throws IOException, InterruptedException {
+        List<String> violations = new ArrayList<>(SessionsCheck.write(running.values(), true, true));
         released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        return Releases.hasVersion8(released.name()) ? List.of() : checkStateIsRejected("uses commands of version 8");
+        violations.addAll(checkStateIsRejected("uses commands of version 9"));
+        return violations;
     }
 
     private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
