@@ -97,6 +97,7 @@ final class Invocation<T> {
     /** Cancels the timer of the current phase: the attempt's timeout, or the backoff. */
     private @Nullable Runnable cancelPhaseTimer;
 
+    private @Nullable Runnable cancelDeadline;
     private int redirectsInARow;
     private boolean hasTriedNewToken;
     /**
@@ -158,12 +159,15 @@ final class Invocation<T> {
     }
 
     void start() {
-        Runnable cancelDeadline = timer.arm(timeLeft(), this::deadlinePassed);
-        var unused = result.whenComplete((value, error) -> {
-            cancelDeadline.run();
-            release();
-        });
+        var unused = result.whenComplete((value, error) -> release());
         attemptNext();
+    }
+
+    /** Arms the deadline before a wait that has no earlier timeout. Most calls thus need only one timer. */
+    private synchronized void armDeadline() {
+        if (cancelDeadline == null && phase != Phase.ENDED) {
+            cancelDeadline = timer.arm(timeLeft(), this::deadlinePassed);
+        }
     }
 
     /** Returns whether an internal error or a blocked thread keeps the call from finishing. Called once per tick. */
@@ -225,6 +229,12 @@ final class Invocation<T> {
         if (cancelPhaseTimer != null) {
             cancelPhaseTimer.run();
             cancelPhaseTimer = null;
+        }
+        if (phase == Phase.ENDED && cancelDeadline != null) {
+            cancelDeadline.run();
+            cancelDeadline = null;
+        } else if (phase != Phase.DECIDING && phase != Phase.AWAITING_RESPONSE) {
+            armDeadline();
         }
         return phase != Phase.ENDED;
     }
@@ -398,10 +408,12 @@ final class Invocation<T> {
             currentEndpoint = endpoint;
             exchange = started;
             possiblyApplied++;
-            if (isRetryable()) {
-                long left = endNanos - sentAtNanos;
-                long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
+            long left = endNanos - sentAtNanos;
+            long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
+            if (isRetryable() && nanos < left) {
                 cancelPhaseTimer = schedule(() -> onAttemptTimeout(started, nanos), nanos);
+            } else {
+                armDeadline();
             }
         }
         var unused = started.reply()

@@ -99,7 +99,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     public int run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         if (!all.isEmpty() && !all.get(0).equals("nonsense")) {
-            all.addAll(List.of("--endpoints", url()));
+            all.addAll(List.of("--endpoints", url(), "--write-sessions=false"));
             if (!all.contains("--timeout")) {
                 all.addAll(List.of("--timeout", "2m")); // Long enough for a busy machine.
             }

@@ -155,10 +155,17 @@ final class TlsOptionsTest {
                         "/t");
         assertThat(options.environment())
                 .containsAllEntriesOf(Map.of(
-                        "BALSA_ENDPOINTS", "https://a:1,https://b:1",
-                        "BALSA_CACERT", Path.of("ca.pem").toAbsolutePath().toString(),
-                        "BALSA_CERT", "/c.pem",
-                        "BALSA_KEY", "",
-                        "BALSA_TOKEN_FILE", "/t"));
+                        "BALSA_ENDPOINTS",
+                        "https://a:1,https://b:1",
+                        "BALSA_WRITE_SESSIONS",
+                        "true",
+                        "BALSA_CACERT",
+                        Path.of("ca.pem").toAbsolutePath().toString(),
+                        "BALSA_CERT",
+                        "/c.pem",
+                        "BALSA_KEY",
+                        "",
+                        "BALSA_TOKEN_FILE",
+                        "/t"));
     }
 }

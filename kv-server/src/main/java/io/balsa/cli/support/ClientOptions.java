@@ -89,6 +89,7 @@ public final class ClientOptions {
             arity = "1",
             paramLabel = "true|false",
             defaultValue = "${env:BALSA_WRITE_SESSIONS:-true}",
+            converter = TrueIfEmpty.class,
             description = "Whether writes are exactly-once, which rules out a downgrade of the servers to 0.5.0."
                     + " Can also be set with BALSA_WRITE_SESSIONS. Default: true")
     private boolean writeSessions = true;
@@ -230,6 +231,18 @@ public final class ClientOptions {
 
     public boolean json() {
         return output == Output.JSON;
+    }
+
+    /** Parses a boolean whose empty environment variable counts as unset. */
+    public static final class TrueIfEmpty implements ITypeConverter<Boolean> {
+        @Override
+        public Boolean convert(String text) {
+            return switch (text) {
+                case "", "true" -> true;
+                case "false" -> false;
+                default -> throw new TypeConversionException("expected true or false, not '" + text + "'");
+            };
+        }
     }
 
     /** Parses a duration from 1 ms to 1 hour. */

@@ -111,10 +111,15 @@ public final class CommandCodec {
         return at + 1 + WriteId.BYTES < command.limit() && command.get(at) == SEQUENCED;
     }
 
-    /** Returns a view of the command inside a {@link Command.Sequenced}. Any other command is returned unchanged. */
+    /** Returns the version of the command inside a {@link Command.Sequenced}, or that of any other command. */
+    public static int versionWithoutWriteId(ByteBuffer command) {
+        return hasWriteId(command) ? command.get(bodyOffset(command) + 1 + WriteId.BYTES) : version(command);
+    }
+
+    /** Returns a view of the command inside a {@link Command.Sequenced}. */
     public static ByteBuffer withoutWriteId(ByteBuffer command) {
         int at = bodyOffset(command) + 1 + WriteId.BYTES;
-        return hasWriteId(command) ? command.slice(at, command.limit() - at) : command;
+        return command.slice(at, command.limit() - at);
     }
 
     /** Returns the offset of the body, after the version and any {@link Command.Authenticated} wrapper. */

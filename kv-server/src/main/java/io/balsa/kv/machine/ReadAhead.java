@@ -49,7 +49,7 @@ final class ReadAhead {
 
     /** See {@link KvStateMachine#prepare}. */
     boolean proceed(ByteBuffer command, long workMax) {
-        if (!command.hasRemaining() || CommandCodec.version(CommandCodec.withoutWriteId(command)) == 1) {
+        if (!command.hasRemaining() || CommandCodec.versionWithoutWriteId(command) == 1) {
             return true; // Version 1 commands need no read-ahead.
         }
         if (index != state.lastApplied() + 1) {

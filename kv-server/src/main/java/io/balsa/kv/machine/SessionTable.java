@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +43,8 @@ final class SessionTable {
     private final CRC32C checksum = new CRC32C();
 
     // Both are in the order of the sessions' last writes.
-    private final Set<UUID> sessions = new LinkedHashSet<>();
+    private final Set<UUID> sessions =
+            Collections.newSetFromMap(new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true));
     private final Set<UUID> large = new LinkedHashSet<>();
     private long largeBytes;
 
@@ -88,7 +91,7 @@ final class SessionTable {
         OutcomeCodec.encode(outcome, out.put(fingerprint));
         records.put(key, last, record);
         if (last != null) {
-            untrack(id.session(), last.length);
+            uncountIfLarge(id.session(), last.length);
         }
         track(id.session(), record.length);
         enforceLimits();
@@ -139,8 +142,7 @@ final class SessionTable {
         }
     }
 
-    private void untrack(UUID session, int recordBytes) {
-        sessions.remove(session);
+    private void uncountIfLarge(UUID session, int recordBytes) {
         if (large.remove(session)) {
             largeBytes -= recordBytes;
         }
@@ -160,14 +162,14 @@ final class SessionTable {
         byte[] record = Objects.requireNonNull(records.get(key));
         records.remove(key, record);
         records.put(Tables.evictionMarkRecord(session), Arrays.copyOf(record, SEQUENCE_AT));
-        untrack(session, record.length);
+        sessions.remove(session);
+        uncountIfLarge(session, record.length);
     }
 
     private void dropOutcome(UUID session) {
         byte[] key = Tables.sessionRecord(session);
         byte[] record = Objects.requireNonNull(records.get(key));
         records.put(key, record, Arrays.copyOf(record, FINGERPRINT_AT));
-        large.remove(session);
-        largeBytes -= record.length;
+        uncountIfLarge(session, record.length);
     }
 }

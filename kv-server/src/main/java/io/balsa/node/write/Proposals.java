@@ -51,7 +51,7 @@ public final class Proposals {
                     raft.replication().unappliedBytes(), stateMachine.storage().spareBytes());
         }
         ByteBuffer command = versions.substitute(requested);
-        int version = CommandCodec.version(CommandCodec.withoutWriteId(command));
+        int version = CommandCodec.versionWithoutWriteId(command);
         if (version >= CommandVersions.LEASES) {
             leaseClock.beforeTtl();
         }
