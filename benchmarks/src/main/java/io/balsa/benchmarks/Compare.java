@@ -123,6 +123,11 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--fail-over", defaultValue = "0", description = "Number of failovers to measure for each fault.")
     private int failOvers;
 
+    @Option(
+            names = "--failed-calls",
+            description = "With --fail-over, also count the calls that fail for a second client without retries.")
+    private boolean countsFailedCalls;
+
     @Option(names = "--faults", split = ",", defaultValue = "KILL,STOP", description = "${COMPLETION-CANDIDATES}")
     private List<Fault> faults = List.of();
 
@@ -299,7 +304,7 @@ public final class Compare implements Callable<Integer> {
             timeCalls(system, settings);
             report.write(out);
         }
-        FailOvers failoverRuns = new FailOvers(settings, results, console);
+        FailOvers failoverRuns = new FailOvers(settings, results, console, countsFailedCalls);
         Growth growing = new Growth(settings, loads, console);
         for (MeasuredSystem system : systems) {
             if (!system.usesWrk()) {

@@ -49,8 +49,10 @@ final class FailOvers {
     private final Settings settings;
     private final Results results;
     private final PrintStream out;
+    private final boolean countsFailedCalls;
 
-    FailOvers(Settings settings, Results results, PrintStream out) {
+    FailOvers(Settings settings, Results results, PrintStream out, boolean countsFailedCalls) {
+        this.countsFailedCalls = countsFailedCalls;
         this.settings = settings;
         this.results = results;
         this.out = out;
@@ -72,7 +74,9 @@ final class FailOvers {
             Values values =
                     new Values(Math.max(settings.valueBytes(), roundName(times).length()));
             Driver driver = new ThrottledDriver(system.driver().open(route, CLIENTS, values), PAUSE_MILLIS);
-            try (Ledger ledger = new Ledger(driver, CLIENTS)) {
+            try (Ledger ledger = new Ledger(driver, CLIENTS);
+                    PlainCallers plain =
+                            countsFailedCalls ? new PlainCallers(system, cluster, settings, CLIENTS) : null) {
                 for (int attempt = 1; attempt <= times && !settings.outOfTime(); attempt++) {
                     values.beginWith(roundName(attempt));
                     ledger.clear();
@@ -100,6 +104,9 @@ final class FailOvers {
                             gap.slowestClientMillis(),
                             lost,
                             acknowledged.size());
+                }
+                if (plain != null) {
+                    results.note(system.name() + ", timeouts " + setting + ", " + faultName + ": " + plain.finish());
                 }
             }
         }
