@@ -121,7 +121,7 @@ final class ManualExamples {
             if (pending.size() == 1_000) {
                 pending.remove().join(); // throws if that write failed
             }
-            pending.add(client.putAsync(key, value, CallOption.exactlyOnce()));
+            pending.add(client.putAsync(key, value));
         });
         pending.forEach(CompletableFuture::join);
         // End
