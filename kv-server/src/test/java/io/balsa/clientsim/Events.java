@@ -94,6 +94,10 @@ final class Events implements AutoCloseable {
             case OLD_CLUSTER_RETURNS -> only(clusters.home, millis);
         }
         world.onlyFailoversSinceMillis = Math.min(world.onlyFailoversSinceMillis, world.time.millis());
+        checkCluster();
+    }
+
+    void checkCluster() {
         world.check(
                 areClientsInOwnCluster(), Property.STAYS_IN_ITS_CLUSTER, "a client uses another cluster than " + uuid);
     }

@@ -132,6 +132,7 @@ final class Scenario {
 
     private void checkRecovery() {
         world.time.run(6_000); // Late requests and responses arrive.
+        events.checkCluster();
         world.round = EVENTS + 1;
         world.finish(forEachPair(Workload::step));
         longHeld.forEach(Held::close);
