@@ -41,7 +41,7 @@
    [nil "--lasting" "Let every second fault of each kind last 16 s, as disk faults always do"]
    [nil "--flush-delay MS" "Delay every flush of every server throughout the run (requires a C compiler)"
     :parse-fn parse-long :validate [#(and % (<= 1 % 50)) "must be 1 to 50"]]
-   [nil "--flush-stalls PERCENT" "Stall this share of every server's flushes for 200 ms throughout the run (requires a C compiler)"
+   [nil "--flush-stalls PERCENT" "Stall this share of all flushes for 200 ms (requires a C compiler)"
     :parse-fn parse-long :validate [#(and % (<= 1 % 5)) "must be 1 to 5"]]
    (number "--time-limit SECONDS" "Duration of the workload and fault injection" 30 86400)
    (number "--rate OPS" "Total operations per second across all clients" 200 100000)
