@@ -1,4 +1,4 @@
-/** Tests with the real nginx, HAProxy and Apache, which {@code .ci/run proxies} installs and runs. */
+/** Tests through proxies: an imitation by default, and the real programs in the CI step {@code proxies}. */
 @NullMarked
 package io.balsa.proxies;
 

@@ -1,4 +1,4 @@
-package io.balsa.proxy;
+package io.balsa.proxies;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
