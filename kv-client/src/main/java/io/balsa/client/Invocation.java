@@ -278,7 +278,9 @@ final class Invocation<T> {
      */
     void failOver(Endpoints among, Endpoint unresponsive, Endpoint leader, boolean isLost) {
         HttpTransport.Exchange late = currentExchangeAt(among, unresponsive);
-        if (late != null && (isLost || isRetryable())) {
+        // A write cannot be retried in another cluster, but its server may still report that it was not applied.
+        boolean mayRetry = isRetryable() && (operation.reads() || !cluster.isReplaced());
+        if (late != null && (isLost || mayRetry)) {
             failOver(late, leader);
         }
     }

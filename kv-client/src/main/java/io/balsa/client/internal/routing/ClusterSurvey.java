@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client follows a cluster with a leader once new lookups and connections have shown nothing else for
  * {@link #EVIDENCE}. It never follows one that it has left, or has seen working beside its own.
+ *
+ * <p>One query of each server suffices if the client's cluster has never served it. The first server to respond may
+ * have been a leftover of a recovered cluster, which will never have a leader.
  */
 public final class ClusterSurvey {
     /** Shorter than the default deadline, so that the call that meets a restored cluster can still succeed. */
@@ -127,7 +130,7 @@ public final class ClusterSurvey {
             hasOwnLeader |= isOwn && hasLeader;
             hasThirdCluster |= isOtherWorking && !isSighting;
             sightings += isSighting ? 1 : 0;
-            return !hasOwnLeader && (!time.isExpired() || (isSighting && sightings < SIGHTINGS_MIN));
+            return own.hasServed() && !hasOwnLeader && (!time.isExpired() || (isSighting && sightings < SIGHTINGS_MIN));
         }
 
         private synchronized boolean isLastToEnd() {
@@ -139,14 +142,13 @@ public final class ClusterSurvey {
             if (hasOwnLeader) {
                 return BESIDE;
             }
-            // The first server to respond may be a leftover of a recovered cluster, which will never have a leader.
             if (own.hasServed() && own.responses() != ownResponses) {
                 return "a server of its own cluster still responds";
             }
             if (hasThirdCluster) {
                 return "the endpoints lead to several other clusters";
             }
-            return sightings < SIGHTINGS_MIN
+            return sightings < (own.hasServed() ? SIGHTINGS_MIN : 1)
                     ? "that cluster has no leader, or does not let this client read /v1/status"
                     : null;
         }
