@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   magic | rejection reason | from | to | cluster ID | directory ID | Raft address | HTTP URL |
- *   expected directory ID | lastLogIndex | flags | cluster UUID (optional)
+ *   expected directory ID | lastLogIndex | flags | cluster UUID (optional) | later fields
  *
  *   magic: "BALS"; from, to: int; lastLogIndex: long; strings: length (2 bytes) and UTF-8 without control characters
  *   flags (1 byte): dialsBack (0 or 1), plus 2 * commandVersion if that version is at least 2
  * </pre>
  *
  * <p>The first two fields are the same in every protocol version, so that servers of different versions can exchange a
- * rejection reason. The other fields may change with the frame's version byte.
+ * rejection reason. The other fields may change with the frame's version byte. Anything after the cluster UUID is
+ * ignored, so that a later release can append fields. Releases up to 0.5.0 reject such a hello.
  *
  * <p>A hello without a rejection reason may carry {@value #PROCESS_PREFIX} and a process ID in that field, because
  * older releases accept no additional field but ignore this one in a dialler's hello. A response has a process ID only
@@ -199,7 +200,7 @@ record Hello(
             String expectedDirectoryId = readText(frame);
             long lastLogIndex = frame.getLong();
             int last = Byte.toUnsignedInt(frame.get());
-            Hello hello = new Hello(
+            return new Hello(
                     from,
                     to,
                     clusterId,
@@ -213,10 +214,6 @@ record Hello(
                     rejection,
                     hasProcessId ? note.substring(PROCESS_PREFIX.length()) : "",
                     frame.hasRemaining() ? readText(frame) : null);
-            if (frame.hasRemaining()) {
-                throw new MalformedFrameException(frame.remaining() + " bytes left over after the handshake");
-            }
-            return hello;
         } catch (BufferUnderflowException tooShort) {
             throw new MalformedFrameException("the handshake is truncated");
         }

@@ -135,4 +135,14 @@ final class HelloTest {
                         first, first, "x".repeat(Hello.TEXT_BYTES_MAX + 1), "", "", "", "", 0, false, 1, "", "", null))
                 .isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void fieldsOfALaterReleaseAreIgnored() throws Exception {
+        Hello hello = new Hello(new NodeId(1), new NodeId(2), "home", "d", "", "", "", 0, false, 9, "", "p", "uuid");
+        ByteBuffer extended = ByteBuffer.allocate(Hello.LENGTH_MAX)
+                .put(frame(hello))
+                .putLong(-1)
+                .flip();
+        assertThat(Hello.decode(extended)).isEqualTo(hello);
+    }
 }
