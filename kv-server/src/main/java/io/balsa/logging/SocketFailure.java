@@ -1,5 +1,6 @@
 package io.balsa.logging;
 
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
@@ -15,6 +16,11 @@ public final class SocketFailure {
         if (failure instanceof UnknownHostException) {
             return "cannot resolve " + failure.getMessage();
         }
-        return CALL.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof NoRouteToHostException) {
+            // Netty's native transport gives this exception no message, and then appends the address.
+            return message.replaceFirst("^null", "No route to host");
+        }
+        return CALL.matcher(message).replaceFirst("");
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.NoRouteToHostException;
 import org.junit.jupiter.api.Test;
 
 final class SocketFailureTest {
@@ -19,6 +20,12 @@ final class SocketFailureTest {
         assertThat(reason("Connection refused: /127.0.0.1:9")).isEqualTo("Connection refused: /127.0.0.1:9");
         assertThat(reason("it said: bind(..) failed with error(-98): no")).startsWith("it said: bind");
         assertThat(SocketFailure.reason(new IOException())).isEqualTo("null");
+    }
+
+    @Test
+    void unreachableHostIsExplainedAlthoughNettyGivesNoReason() {
+        assertThat(SocketFailure.reason(new NoRouteToHostException("null: /10.0.0.2:9081")))
+                .isEqualTo("No route to host: /10.0.0.2:9081");
     }
 
     private static String reason(String message) {

@@ -225,7 +225,8 @@ public final class Peers implements SpaceStatus {
             LOG.info(
                     directory.isReplacement()
                             ? "{} has lost its store and will not vote until the leader has added it again"
-                            : "{} is waiting to join a cluster; run: balsa member add {}={}",
+                            : "{} is waiting to join a cluster. Balsa's Kubernetes manifests add it automatically;"
+                                    + " elsewhere, run: balsa member add {}={}",
                     config.id(),
                     config.id(),
                     listeners.raftAddress());
