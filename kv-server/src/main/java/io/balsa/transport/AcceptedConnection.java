@@ -32,6 +32,7 @@ final class AcceptedConnection {
     private @Nullable NodeId peer;
     private String directoryId = "";
     private @Nullable Hello hello;
+    private @Nullable PeerSource source;
     private long lastReadNanos;
     private long pings;
     private boolean isClosed;
@@ -73,6 +74,16 @@ final class AcceptedConnection {
     @Nullable
     Hello hello() {
         return hello;
+    }
+
+    /** Returns the connection's origin, or null before it has been accepted and after {@link #forgetSource}. */
+    @Nullable
+    PeerSource source() {
+        return source;
+    }
+
+    void forgetSource() {
+        source = null;
     }
 
     boolean isResponsive() {
@@ -152,6 +163,7 @@ final class AcceptedConnection {
         }
         vertx.cancelTimer(helloTimer);
         this.hello = hello;
+        source = new PeerSource(host(), hello);
         peer = hello.from();
         directoryId = hello.dataDirectoryId();
         reader.lengthMax(Frame.LENGTH_MAX);

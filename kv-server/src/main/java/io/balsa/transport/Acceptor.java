@@ -60,6 +60,9 @@ final class Acceptor {
         /** Called when this server has closed the peer's connection in favor of another process with the same ID. */
         void replaced(NodeId peer);
 
+        /** Called when a second process claims the ID of a connected peer. */
+        void contested(NodeId peer);
+
         void onStallNotice(ByteBuffer frame);
     }
 
@@ -125,6 +128,7 @@ final class Acceptor {
             reason = "more than " + ESTABLISHED_MAX + " servers are connected to " + self;
         }
         if (reason == null) {
+            forgetSourceIfContested(hello);
             reason = claims.checkDialler(hello, connection.host(), established.get(hello.from()));
         }
         if (reason != null) {
@@ -137,6 +141,23 @@ final class Acceptor {
             replaced.close();
         }
         return null;
+    }
+
+    /** Leaves it to the peer's host name to decide between two processes, as {@link IdentityClaims} expects. */
+    private void forgetSourceIfContested(Hello claim) {
+        AcceptedConnection holder = established.get(claim.from());
+        PeerSource source = sourceOf(claim.from());
+        if (holder != null && source != null && !source.hello().isSameProcess(claim)) {
+            holder.forgetSource();
+            listener.contested(claim.from());
+        }
+    }
+
+    /** Returns the origin of the peer's connection, or null if it has none, or another process has claimed its ID. */
+    @Nullable
+    PeerSource sourceOf(NodeId peer) {
+        AcceptedConnection connection = established.get(peer);
+        return connection == null ? null : connection.source();
     }
 
     /**

@@ -51,10 +51,14 @@ final class Dialler {
     /** Gives Vert.x only IP addresses, because its DNS client ignores much of the system's configuration. */
     private Future<NetSocket> connect(HostAndPort address) {
         String host = address.host();
-        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
+        return isIpAddress(host)
                 ? client.connect(address.port(), host)
                 : Future.fromCompletionStage(resolver.resolve(host), context)
                         .compose(ip -> client.connect(address.port(), ip));
+    }
+
+    static boolean isIpAddress(String host) {
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 
     private Future<NetSocket> encrypt(TlsPort port, NetSocket socket, HostAndPort address) {

@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  *      └────────────────┴─────────────────────┴──────────────────────┘        close() ─▶ CLOSED from any state
  * </pre>
  *
- * <p>Owned by the event loop. {@link #isEstablished}, {@link #address}, {@link #spaceAlarm} and {@link #bytesQueued} are
- * thread-safe.
+ * <p>If the peer cannot be reached by its host name, the next attempt goes to its {@link PeerSource}.
+ *
+ * <p>Owned by the event loop. {@link #isEstablished}, {@link #isResponsive}, {@link #dialled}, {@link #spaceAlarm} and
+ * {@link #bytesQueued} are thread-safe.
  */
 final class PeerConnection {
     static final int HELLO_TIMEOUT_MILLIS = 5000;
@@ -53,6 +55,10 @@ final class PeerConnection {
     private static final int BACKOFF_RESET_MILLIS = 1000;
     /** The minimum age of a connection attempt before {@link #dialNow} may replace it. */
     private static final int DIAL_RESTART_MILLIS = 50;
+    /** How long {@link #dialNow} waits for a connection by host name before it tries the peer's source address. */
+    private static final int NAME_WAIT_MILLIS = 500;
+
+    private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(2 * TICK_MILLIS + PONG_TIMEOUT_MILLIS);
 
     enum State {
         WAITING,
@@ -65,6 +71,7 @@ final class PeerConnection {
     private final Vertx vertx;
     private final Dialler dialler;
     private final Supplier<Hello> hello;
+    private final Supplier<@Nullable PeerSource> currentSource;
     private final NodeId peer;
     private final PeerValidator validator;
     private final Counters counters;
@@ -75,13 +82,18 @@ final class PeerConnection {
 
     private volatile boolean established;
     private volatile @Nullable SpaceAlarm spaceAlarm;
+    private volatile long lastResponseNanos;
     private State state = State.WAITING;
     /** Numbers the connection attempts, so that callbacks of an abandoned attempt are ignored. */
     private int attempt;
 
     private List<HostAndPort> addresses;
     /** The element of {@link #addresses} that is connected, or is tried next. */
-    private volatile HostAndPort address;
+    private HostAndPort address;
+    /** The source that the latest attempt has dialled instead of {@link #address}, if any. */
+    private @Nullable PeerSource source;
+
+    private volatile HostAndPort dialled;
 
     private @Nullable NetSocket socket;
     private @Nullable ForwardLink link;
@@ -119,6 +131,7 @@ final class PeerConnection {
             NodeId peer,
             Supplier<Hello> hello,
             List<HostAndPort> addresses,
+            Supplier<@Nullable PeerSource> currentSource,
             PeerValidator validator,
             Counters counters,
             QuietLog log,
@@ -129,6 +142,8 @@ final class PeerConnection {
         this.peer = peer;
         this.addresses = addresses;
         this.address = addresses.get(0);
+        this.dialled = address;
+        this.currentSource = currentSource;
         this.validator = validator;
         this.counters = counters;
         this.log = log;
@@ -157,19 +172,24 @@ final class PeerConnection {
         return addresses.equals(newAddresses);
     }
 
-    /** Returns the address that is connected, or is tried next. Thread-safe. */
-    HostAndPort address() {
-        return address;
+    /** Returns the address that is connected, or was tried last. */
+    HostAndPort dialled() {
+        return dialled;
     }
 
-    /** Returns the hello of the process at the other end, or null while there is no connection. */
+    /** Returns the hello of the process at the peer's address, or null without a connection to that address. */
     @Nullable
     Hello response() {
-        return established ? response : null;
+        return established && source == null ? response : null;
     }
 
     boolean isEstablished() {
         return established;
+    }
+
+    /** Returns whether the peer has responded in the last few seconds. Stays correct while the event loop is blocked. */
+    boolean isResponsive() {
+        return established && System.nanoTime() - lastResponseNanos < RESPONSIVE_NANOS;
     }
 
     /** Returns the low disk space alarm in the peer's last pong, or null if it had none or is not connected. */
@@ -188,6 +208,20 @@ final class PeerConnection {
     void dialNow() {
         boolean abandonable = state == State.DIALLING && millisInState() >= DIAL_RESTART_MILLIS;
         if (state == State.WAITING || abandonable) {
+            dial();
+        }
+        if (state == State.DIALLING && source == null && timer < 0) {
+            timer = vertx.setTimer(NAME_WAIT_MILLIS, late -> {
+                timer = -1;
+                tryDialSource();
+            });
+        }
+    }
+
+    /** Replaces a connection to the peer's source address with one by its host name. */
+    void abandonSource() {
+        if (source != null && state != State.CLOSED) {
+            dropSocket();
             dial();
         }
     }
@@ -245,11 +279,27 @@ final class PeerConnection {
     }
 
     private void dial() {
+        source = null;
+        dial(address);
+    }
+
+    private boolean tryDialSource() {
+        PeerSource current = currentSource.get();
+        HostAndPort substitute = current == null ? null : current.substituteFor(address);
+        if (substitute != null) {
+            source = current;
+            dial(substitute);
+        }
+        return substitute != null;
+    }
+
+    private void dial(HostAndPort target) {
+        dialled = target;
         cancelTimer();
         enter(State.DIALLING);
         attempt++;
         int thisAttempt = attempt;
-        dialler.dial(address, skipOptionalTls).onComplete(connected -> {
+        dialler.dial(target, skipOptionalTls).onComplete(connected -> {
             if (thisAttempt != attempt || state != State.DIALLING) {
                 if (connected.succeeded()) {
                     Wire.abort(connected.result());
@@ -264,6 +314,7 @@ final class PeerConnection {
     }
 
     private void startHandshake(NetSocket connected) {
+        cancelTimer();
         enter(State.GREETING);
         socket = connected;
         FrameReader reader = new FrameReader(Hello.LENGTH_MAX);
@@ -301,6 +352,7 @@ final class PeerConnection {
         if (from != socket) {
             return;
         }
+        lastResponseNanos = System.nanoTime();
         try {
             reader.add(chunk);
             for (ByteBuffer frame = reader.next(); frame != null && from == socket; frame = reader.next()) {
@@ -329,6 +381,9 @@ final class PeerConnection {
         if (!peerHello.from().equals(peer)) {
             throw new HandshakeRejectedException("expected " + peer + ", but " + peerHello.from() + " responded");
         }
+        if (source != null && !source.hello().isSameProcess(peerHello)) {
+            throw new HandshakeRejectedException("the process that responded is not the one that connected as " + peer);
+        }
         String rejection = validator.checkHello(peerHello);
         if (rejection == null) {
             rejection = validator.admit(peerHello);
@@ -344,7 +399,7 @@ final class PeerConnection {
         ticksSinceProgress = 0;
         awaitingPong = false;
         counters.connects.increment();
-        log.info("connected " + peer, "connected to " + peer + " at " + address());
+        log.info("connected " + peer, "connected to " + peer + " at " + location());
         validator.recordHello(peerHello);
         scheduleTick();
     }
@@ -419,15 +474,23 @@ final class PeerConnection {
 
     private void scheduleDial(String reason) {
         boolean wasEstablished = state == State.ESTABLISHED;
+        cancelTimer();
         enter(State.WAITING);
-        log.warn("down " + peer, "no connection to " + peer + " at " + address() + ": " + reason);
+        log.warn("down " + peer, "no connection to " + peer + " at " + location() + ": " + reason);
         if (!wasEstablished) {
+            if (source == null && tryDialSource()) {
+                return;
+            }
             address = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
         }
         timer = vertx.setTimer(backoff.nextMillis(), now -> {
             timer = -1;
             dial();
         });
+    }
+
+    private String location() {
+        return source == null ? address.toString() : dialled + " (its source address, instead of " + address + ")";
     }
 
     private void dropSocket() {

@@ -62,7 +62,7 @@ public final class StallNotices {
         NetClient client =
                 vertx.createNetClient(new NetClientOptions().setConnectTimeout(TcpTransport.CONNECT_TIMEOUT_MILLIS));
         new Dialler(client, resolver, vertx.getOrCreateContext(), tls, log)
-                .dial(connection.address(), false)
+                .dial(connection.dialled(), false)
                 .onSuccess(socket -> {
                     socket.exceptionHandler(failure -> {
                         // The next notice follows soon.

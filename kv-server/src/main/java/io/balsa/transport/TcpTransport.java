@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -102,6 +103,10 @@ public final class TcpTransport implements Transport {
      * @param tls the TLS setup, or null for plain text; the caller closes it after {@link #close}
      */
     public TcpTransport(Vertx vertx, TransportConfig config, LocalServer local, @Nullable TlsPort tls) {
+        this(vertx, config, local, tls, new PeerResolver());
+    }
+
+    TcpTransport(Vertx vertx, TransportConfig config, LocalServer local, @Nullable TlsPort tls, PeerResolver resolver) {
         this.vertx = vertx;
         this.config = config;
         this.local = local;
@@ -113,7 +118,6 @@ public final class TcpTransport implements Transport {
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true));
-        PeerResolver resolver = new PeerResolver();
         this.dialler = new Dialler(client, resolver, context, tls, log);
         this.stallNotices = new StallNotices(config.self(), processId, hellos, connections, resolver, tls, log);
         this.outdated = new OutdatedPeers(config);
@@ -143,6 +147,12 @@ public final class TcpTransport implements Transport {
 
     private @Nullable Member member(NodeId peer) {
         return membership.member(peer);
+    }
+
+    /** Returns null for a member that advertises a new address, which {@link #movedTo} must see working. */
+    private @Nullable PeerSource sourceOf(NodeId peer) {
+        Member member = member(peer);
+        return member == null || member.address().equals(advertisedAddressOf(peer)) ? acceptor.sourceOf(peer) : null;
     }
 
     private @Nullable Hello responder(NodeId peer) {
@@ -242,7 +252,16 @@ public final class TcpTransport implements Transport {
         peers.forEach((peer, addresses) -> {
             if (!connections.containsKey(peer)) {
                 PeerConnection connection = new PeerConnection(
-                        vertx, dialler, peer, () -> helloTo(peer), addresses, events, counters, log, random.split());
+                        vertx,
+                        dialler,
+                        peer,
+                        () -> helloTo(peer),
+                        addresses,
+                        () -> sourceOf(peer),
+                        events,
+                        counters,
+                        log,
+                        random.split());
                 connections.put(peer, connection);
                 if (!own.containsKey(peer)) {
                     dialledBack.add(peer);
@@ -392,7 +411,7 @@ public final class TcpTransport implements Transport {
         }
         boolean hasMoved = hello.dataDirectoryId().equals(member.directoryId())
                 && !hello.raftAddress().equals(member.address())
-                && connection.address().equals(TransportConfig.parse(hello.raftAddress()));
+                && connection.dialled().equals(TransportConfig.parse(hello.raftAddress()));
         return hasMoved ? hello.raftAddress() : null;
     }
 
@@ -409,6 +428,17 @@ public final class TcpTransport implements Transport {
     public boolean isConnectedTo(NodeId peer) {
         PeerConnection connection = connections.get(peer);
         return connection != null && connection.isEstablished();
+    }
+
+    /** Returns the IDs of the peers that have responded on their outbound connections in the last few seconds. */
+    public List<String> responsivePeers() {
+        List<String> peers = new ArrayList<>();
+        connections.forEach((peer, connection) -> {
+            if (connection.isResponsive()) {
+                peers.add(peer.toString());
+            }
+        });
+        return peers;
     }
 
     /**
@@ -495,6 +525,14 @@ public final class TcpTransport implements Transport {
         public void replaced(NodeId peer) {
             inboundPeers.remove(peer);
             context.runOnContext(ignored -> connectToPeers());
+        }
+
+        @Override
+        public void contested(NodeId peer) {
+            PeerConnection connection = connections.get(peer);
+            if (connection != null) {
+                connection.abandonSource();
+            }
         }
 
         @Override

@@ -51,6 +51,9 @@ abstract class TransportFixture {
     @Nullable
     TlsPort tls;
 
+    /** The resolver of servers created after it is set. */
+    PeerResolver resolver = new PeerResolver();
+
     /** A transport that records the messages and events that it delivers. */
     final class Server implements LocalServer {
         final NodeId id;
@@ -95,7 +98,7 @@ abstract class TransportFixture {
                     peerAddresses,
                     Map.of(),
                     commandVersion);
-            transport = new TcpTransport(vertx, config, this, tls);
+            transport = new TcpTransport(vertx, config, this, tls, resolver);
             prepare.accept(transport);
             servers.add(this);
             port = get(transport.start());

@@ -71,11 +71,7 @@ public final class PeerReports {
     }
 
     List<String> reachable() {
-        return latest.keySet().stream()
-                .filter(peer -> current(peer) != null)
-                .sorted()
-                .map(NodeId::toString)
-                .toList();
+        return transport.responsivePeers();
     }
 
     /** Returns whether another server knows a leader, or has applied more entries. */

@@ -90,7 +90,7 @@ public final class VitalsMonitor {
                 !speed.isFast() && isSlowFollower(status, speed),
                 status.isLeader() ? 0 : journal.leaderContactMillis(),
                 policy.offeredPriority(nowMillis),
-                isDue ? reports.reachable() : vitals.reachable(),
+                reports.reachable(),
                 status.data() == NodeStatus.Data.MISSING
                         && status.leader() == null
                         && !reports.anyIsNewer(status.state().appliedIndex()));
