@@ -3873,7 +3873,7 @@ components:
         currentFailureTolerance:
           description: |
             The number of additional voter failures that the cluster can currently tolerate. Only members that are `up`, or
-            `slow` by less than 500 ms, are counted. The value is 0 if there is no leader.
+            `slow` by less than 500 ms, are counted, and a broken link between followers lowers the number. It is 0 if there is no leader.
           type: integer
           format: int64
           minimum: 0
@@ -3881,8 +3881,8 @@ components:
           description: |
             The overall health of the cluster.
 
-            * `degraded` means that there is a leader, but a member is slow, stuck, down, partitioned or lagging, the store is full, or a
-              certificate has expired.
+            * `degraded` means that there is a leader, but a member is slow, stuck, down, partitioned or lagging, a link between
+              followers is down, the store is full, or a certificate has expired.
             * `unavailable` means that there is no leader.
             * `unknown` means that a check could not be completed.
           type: string

@@ -10,7 +10,8 @@ import java.util.Map;
 /**
  * The health of a cluster at one moment.
  *
- * @param currentFailureTolerance how many more voters may fail right now; only members that can help commit count
+ * @param currentFailureTolerance how many more voters may fail right now; only members that can help commit count,
+ *     and only as far as they can reach each other
  * @param members by server id
  * @param findings what needs attention; a healthy cluster can have warnings
  */

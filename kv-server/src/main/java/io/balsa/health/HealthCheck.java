@@ -34,6 +34,9 @@ public final class HealthCheck {
     /** A member that has stopped responding stays in the other servers' {@code reachable} lists for up to this long. */
     private static final long REACHABLE_MILLIS_MAX = 4_000;
 
+    /** A follower that hangs exceeds this time without leader contact before any server gives up its connection. */
+    private static final long LIVE_MILLIS_MAX = 1_000;
+
     static final String DOWN = "member-down";
     static final String CUT_OFF = "member-cut-off";
 
@@ -370,7 +373,9 @@ public final class HealthCheck {
 
     private ClusterHealth verdict() {
         List<Member> voters = voters();
-        int up = (int) voters.stream().filter(this::canHelpCommit).count();
+        List<String> working =
+                voters.stream().filter(this::canHelpCommit).map(Member::id).toList();
+        int up = working.size();
         int majority = voters.size() / 2 + 1;
         if (isLeaderMissing) {
             findings.add(new Finding(
@@ -397,11 +402,29 @@ public final class HealthCheck {
         if (ServerChecks.isDataMissing(leader.status())) {
             return result(Verdict.UNAVAILABLE, 0, "The leader's data files are missing.");
         }
-        int tolerance = Math.max(0, up - majority);
-        boolean isDegraded = findings.stream().anyMatch(ServerChecks::degradesService)
+        FollowerLinks links =
+                new FollowerLinks(observations.reports(), leader.status().text("id"));
+        List<Finding> brokenLinks = links.findings(voters.stream()
+                .map(Member::id)
+                .filter(id -> working.contains(id) || respondsToLeaderButNotToObserver(id))
+                .toList());
+        findings.addAll(brokenLinks);
+        int tolerance = Math.max(0, links.reliableVotes(working) - majority);
+        boolean isDegraded = !brokenLinks.isEmpty()
+                || findings.stream().anyMatch(ServerChecks::degradesService)
                 || states.values().stream().anyMatch(state -> state != MemberState.UP && state != MemberState.UNKNOWN);
         Verdict otherwise = states.containsValue(MemberState.UNKNOWN) ? Verdict.UNKNOWN : Verdict.HEALTHY;
-        return result(isDegraded ? Verdict.DEGRADED : otherwise, tolerance, summary(tolerance));
+        return result(
+                isDegraded ? Verdict.DEGRADED : otherwise,
+                tolerance,
+                (brokenLinks.isEmpty() ? "" : "A link between followers is down. ") + summary(tolerance));
+    }
+
+    private boolean respondsToLeaderButNotToObserver(String id) {
+        return leader != null
+                && observations.failures().containsKey(id)
+                && leader.status().contains("reachable", id)
+                && sinceContactMillis(followers.getOrDefault(id, JsonObject.EMPTY)) <= LIVE_MILLIS_MAX;
     }
 
     private String withoutMajority() {

@@ -223,7 +223,7 @@ class HealthCheckTest {
     void serverThatAnotherMemberReachesOrThatSaysItIsStuckIsNotDown() {
         stop("n5");
         progress("n5", 0, 9_000);
-        status("n3").put("reachable", List.of("n1", "n5"));
+        status("n3").put("reachable", List.of("n1", "n2", "n4", "n5"));
         assertThat(check()).isEqualTo("degraded 1 [member-cut-off n5]");
         stalledMillis.put("n5", 9_000L);
         assertThat(check()).isEqualTo("degraded 1 [member-stuck n5]");
@@ -284,5 +284,28 @@ class HealthCheckTest {
         failures.put("n5", "timed out after 500 ms");
         progress("n5", 0, 9_000);
         assertThat(health().findings().get(0).mend()).contains("hung").doesNotContain("Start the server");
+    }
+
+    @Test
+    void brokenLinksBetweenFollowersLowerTheToleranceAndAreNamed() {
+        status("n2").put("reachable", List.of("n1", "n4", "n5"));
+        assertThat(check()).isEqualTo("degraded 1 [link-down n2]");
+        assertThat(health().findings().get(0).what()).contains("cannot reach n3,");
+        status("n4").put("reachable", List.of("n1", "n2", "n3"));
+        assertThat(check()).isEqualTo("degraded 1 [link-down n2, link-down n4]");
+        status("n2").put("reachable", List.of("n1"));
+        assertThat(check()).isEqualTo("degraded 0 [link-down n2, link-down n4]");
+        status("n4").remove("reachable");
+        assertThat(check()).isEqualTo("degraded 1 [link-down n2]");
+    }
+
+    @Test
+    void observerNamesItsOwnBrokenLinkOnlyWhileTheLeaderHearsTheOtherEnd() {
+        stop("n3");
+        status("n1").put("reachable", List.of("n2", "n3", "n4", "n5"));
+        status("n2").put("reachable", List.of("n1", "n4", "n5"));
+        assertThat(check()).isEqualTo("degraded 1 [not-checked n3, link-down n2]");
+        progress("n3", 0, 2_000);
+        assertThat(check()).isEqualTo("unknown 1 [not-checked n3]");
     }
 }
