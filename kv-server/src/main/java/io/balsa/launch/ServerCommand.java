@@ -73,7 +73,7 @@ public final class ServerCommand implements Callable<Integer> {
         OutOfMemoryExit.install();
         // Install the signal handlers on another thread, so that they do not delay startup.
         new Thread(() -> ShutdownSignals.exitWith(ServerRunner.EXIT_OK), "signals").start();
-        Runtime.getRuntime().addShutdownHook(new Thread(run::stop, "shutdown"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> ShutdownLimit.run(run::stop), "shutdown-limit"));
         return run.runUntilStopped();
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Records the exits of one server that no signal from the test explains, across restarts. Thread-safe. */
 final class Exits {
     static final Set<Integer> KILLED = Set.of(128 + 9);
+    static final Set<Integer> HALTED = Set.of(70);
 
     /** SIGTERM may arrive before the server has installed its handler. */
     static final Set<Integer> TERMINATED = Set.of(0, 128 + 15);

@@ -156,6 +156,12 @@ public final class ServerProcess {
         return awaitExit();
     }
 
+    /** Like {@link #terminate}, for a server that cannot shut down gracefully. */
+    public int terminateHung() {
+        exits.expect(Exits.HALTED);
+        return terminate();
+    }
+
     /** Sends SIGSTOP. */
     public void pause() {
         signal("STOP");

@@ -1,0 +1,40 @@
+package io.balsa.launch;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends the process if a graceful shutdown hangs. That is as safe as a crash, which loses no acknowledged write. */
+final class ShutdownLimit {
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownLimit.class);
+
+    /** Exceeds the waits for a successor and for requests in flight. The chart's preStop hook relies on this limit. */
+    private static final Duration LIMIT = Duration.ofSeconds(25);
+
+    private static final Duration LOGGING_LIMIT = Duration.ofSeconds(1);
+
+    private ShutdownLimit() {}
+
+    /** Runs {@code shutdown}, and halts the JVM unless it ends in time. */
+    static void run(Runnable shutdown) {
+        if (!endsWithin(LIMIT, shutdown)) {
+            // The log may be on the disk that hangs.
+            endsWithin(
+                    LOGGING_LIMIT,
+                    () -> LOG.error(
+                            "halted because the shutdown took more than {} s; check the disk", LIMIT.toSeconds()));
+            Runtime.getRuntime().halt(ServerRunner.EXIT_HALTED);
+        }
+    }
+
+    private static boolean endsWithin(Duration limit, Runnable task) {
+        Thread thread = new Thread(task, "shutdown");
+        thread.start();
+        try {
+            thread.join(limit.toMillis());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
+    }
+}
