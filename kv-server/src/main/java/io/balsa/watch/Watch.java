@@ -68,6 +68,7 @@ public final class Watch {
     /** Whether to send a progress notification as soon as the watch has caught up. */
     boolean progressPending = true;
 
+    long compactedAtStart;
     boolean leaderlessReported;
     long lastEventMillis;
     int progressIntervalMillis;
@@ -204,6 +205,16 @@ public final class Watch {
             case CATCHING_UP -> consistentFrom >= 0 || isWithinRevision() ? -1 : revision;
             case NEW, STARTING, LISTING, CLOSED -> -1;
         };
+    }
+
+    /** Returns whether the watch receives each change as it is published, instead of catching up. */
+    public boolean isLive() {
+        return phase == Phase.LIVE;
+    }
+
+    /** Returns the revision of the last explicit compaction before the watch started, or 0 if there was none. */
+    public long compactedAtStart() {
+        return compactedAtStart;
     }
 
     /** Stops delivery. Idempotent. */

@@ -114,8 +114,8 @@ public final class WatchLoop {
             return;
         }
         long storeRevision = store.revision();
-        boolean isCompacted =
-                watch.revision >= 0 && watch.revision + 1 < store.status().compactedRevision();
+        watch.compactedAtStart = store.status().compactedRevision();
+        boolean isCompacted = watch.revision >= 0 && watch.revision + 1 < watch.compactedAtStart;
         // A future revision comes from another cluster, or from before a restore of this one.
         if (isCompacted || watch.revision > storeRevision) {
             restartAfterLoss(watch, storeRevision, oldestRevision(store.status()));

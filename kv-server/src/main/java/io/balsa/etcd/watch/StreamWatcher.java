@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LargeRevisionQueue}. When its turn comes, it reads the revision again.
  */
 final class StreamWatcher implements Watcher {
-    /** Buffered events are sent once they reach this size and their last revision is complete. */
+    /** While a watch catches up, events are sent once they reach this size and their last revision is complete. */
     private static final int BATCH_BYTES = 16 << 10;
 
     /**
@@ -37,6 +37,7 @@ final class StreamWatcher implements Watcher {
     private final WatchOptions options;
     private final Selection selection;
     private final PendingEvents pending;
+    private final long createdAtRevision;
 
     /** The first revision to deliver. Earlier changes are not wanted, or have been sent. */
     private long firstRevision;
@@ -45,6 +46,7 @@ final class StreamWatcher implements Watcher {
     private @Nullable Watch watch;
 
     private boolean idle = true;
+    private boolean hasFilledStream;
 
     StreamWatcher(WatchStream stream, long id, WatchOptions options, Selection selection, long storeRevision) {
         this.stream = stream;
@@ -52,6 +54,7 @@ final class StreamWatcher implements Watcher {
         this.options = options;
         this.selection = selection;
         this.pending = new PendingEvents(stream.call, options.fragments());
+        this.createdAtRevision = storeRevision;
         this.firstRevision = options.startRevision() > 0 ? options.startRevision() : storeRevision + 1;
     }
 
@@ -82,7 +85,7 @@ final class StreamWatcher implements Watcher {
         Change change = event.change();
         var now = change.current();
         if (change.revision() >= firstRevision && (now == null ? options.deletes() : options.puts())) {
-            if (options.previous() && !change.previousKnown() && (now == null || now.version() > 1)) {
+            if (includesPrevious(change) && !change.previousKnown() && (now == null || now.version() > 1)) {
                 // Kubernetes cannot handle an event that lacks its previous value.
                 stream.budgets
                         .refusals()
@@ -99,10 +102,25 @@ final class StreamWatcher implements Watcher {
         }
         if (!more) {
             pending.endRevision();
-            if (pending.bytes() >= BATCH_BYTES) {
+            if (pending.bytes() >= BATCH_BYTES || keepsUp(change)) {
                 flush();
             }
         }
+    }
+
+    /**
+     * Returns whether the change's revision gets its own response, as in etcd: some programs read only a response's
+     * first event. A new watch is not live yet, because it first reads the changes made since its creation.
+     */
+    private boolean keepsUp(Change change) {
+        return (watch != null && watch.isLive()) || (!hasFilledStream && change.revision() > createdAtRevision);
+    }
+
+    /** As in etcd, a compaction also covers the values that its own revision replaced. */
+    private boolean includesPrevious(Change change) {
+        return options.previous()
+                && watch != null
+                && change.revision() > Math.min(watch.compactedAtStart(), createdAtRevision);
     }
 
     private Event message(Change change) {
@@ -117,7 +135,7 @@ final class StreamWatcher implements Watcher {
         } else {
             event.setKv(Keys.message(now));
         }
-        return (options.previous() && previous != null ? event.setPrevKv(Keys.message(previous)) : event).build();
+        return (includesPrevious(change) && previous != null ? event.setPrevKv(Keys.message(previous)) : event).build();
     }
 
     /** Buffers an event. Returns false if the watch was cancelled or postponed instead. */
@@ -169,6 +187,7 @@ final class StreamWatcher implements Watcher {
             idle = false;
             stream.queue.remove(this);
             pending.send(revision -> stream.response(id, revision));
+            hasFilledStream |= !stream.call.isWritable();
         }
     }
 

@@ -306,8 +306,6 @@ final class RandomRequests {
         for (int i = random.nextInt(8) - 5; i > 0; i--) {
             watch.addFiltersValue(random.nextInt(2));
         }
-        // Difference: for an event at the compacted revision, etcd omits the previous value.
-        return watch.setPrevKv(oneIn(2) && (compacted == 0 || watch.getStartRevision() != compacted))
-                .build();
+        return watch.setPrevKv(oneIn(2)).build();
     }
 }
