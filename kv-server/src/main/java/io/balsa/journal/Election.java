@@ -93,6 +93,11 @@ public record Election(
                 newHandover);
     }
 
+    /** Returns whether this server only found the winner, possibly much later, without seeing any vote of the term. */
+    public boolean wasMissed() {
+        return leader != null && !leader.equals(node) && votes.stream().allMatch(Vote::preVote);
+    }
+
     /** Returns {@code won}, {@code followed} (another server won) or {@code none} (no winner is known). */
     public String outcome() {
         return leader == null ? "none" : leader.equals(node) ? "won" : "followed";

@@ -162,10 +162,15 @@ public final class ElectionJournal {
         return all;
     }
 
-    /** Records contact with the leader of the current term. */
-    public synchronized void heardFromLeader() {
-        hadLeaderContact = true;
-        leaderContactNanos = nanoClock.getAsLong();
+    /**
+     * Records contact with the known leader. A new leader's first message is reported before its {@link #transition},
+     * which still needs the time of the last contact with the previous leader.
+     */
+    public synchronized void heardFromLeader(long term) {
+        if (term == leaderTerm) {
+            hadLeaderContact = true;
+            leaderContactNanos = nanoClock.getAsLong();
+        }
     }
 
     /** Returns the time since the last message from a leader, or since this server became the leader or started. */

@@ -4,7 +4,9 @@ import io.balsa.journal.Election.Trigger;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the winner, or null if no record names one
  * @param previousLeader the previous leader, or null if unknown
  * @param durationMillis the duration of the election, from the winner's record if available; -1 if unknown
- * @param leaderlessMillis the time since the last contact with the previous leader, from the same record; -1 if unknown,
+ * @param leaderlessMillis the time since the last contact with the previous leader, from the winner's record; -1 if unknown,
  *     or if only a lower bound is known, which the sentence then states
  * @param records each server's record, sorted by server ID
  */
@@ -57,7 +59,13 @@ public record ElectionSummary(
         Election deposed = recordOf(records, previous);
         Election best = winner != null ? winner : mostInformed(records);
         Trigger trigger = trigger(best, deposed);
-        long leaderless = missedStartOfOutage(best, trigger) ? -1 : best.leaderlessMillis();
+        boolean isOwnDiagnosis = deposed != null
+                && EnumSet.of(Trigger.PAUSE, Trigger.DISK, Trigger.CHECK_QUORUM, Trigger.TRANSFER)
+                        .contains(trigger);
+        if (best.wasMissed() && !isOwnDiagnosis) {
+            return ofMissed(best, previous, records);
+        }
+        long leaderless = winner == null || missedStartOfOutage(best, trigger) ? -1 : best.leaderlessMillis();
         SentenceBuilder builder = new SentenceBuilder(records, best, leader, previous, deposed, trigger, leaderless);
         return new ElectionSummary(
                 best.term(),
@@ -65,22 +73,23 @@ public record ElectionSummary(
                 trigger,
                 leader,
                 previous,
-                best.durationMillis(),
+                best.wasMissed() ? -1 : best.durationMillis(),
                 leaderless,
                 leader == null ? builder.withoutWinner() : builder.withWinner(),
                 records);
     }
 
     /**
-     * Returns the latest earlier leader in the records, or null if it is uncertain. A server that has just started cannot
-     * tell whether the terms since its last stored record had a leader.
+     * Returns the latest earlier leader in the records, or null if it is uncertain. A server that has just started, or has
+     * missed the election, cannot tell whether the terms since its last stored record had a leader.
      */
     private static @Nullable NodeId predecessor(List<Election> records) {
         long latestTerm =
                 records.stream().mapToLong(Election::previousTerm).max().orElseThrow();
         return records.stream()
                 .filter(election -> election.previousTerm() == latestTerm)
-                .filter(election -> election.trigger() != Trigger.STARTED || election.term() == latestTerm + 1)
+                .filter(election -> (election.trigger() != Trigger.STARTED && !election.wasMissed())
+                        || election.term() == latestTerm + 1)
                 .findFirst()
                 .map(Election::previousLeader)
                 .orElse(null);
@@ -105,14 +114,28 @@ public record ElectionSummary(
         return null;
     }
 
-    /** Returns the record of a server that started the election itself if there is one, otherwise the first record. */
+    /** Returns the record that best substitutes for the winner's, preferring servers that saw the election. */
     private static Election mostInformed(List<Election> records) {
-        for (Election election : records) {
-            if (election.trigger() != Trigger.OTHER_SERVER) {
-                return election;
-            }
-        }
-        return records.get(0);
+        return Collections.min(
+                records, Comparator.comparing(Election::wasMissed).thenComparingInt(ElectionSummary::rank));
+    }
+
+    /** Ranks a record by what its trigger reveals about the election's time and cause; lower is better. */
+    private static int rank(Election election) {
+        return switch (election.trigger()) {
+            case TIMEOUT, CONNECTION_CLOSED, TRANSFER, CHECK_QUORUM -> 0;
+            case OTHER_SERVER -> 2;
+            case PAUSE, DISK -> 3; // The server noticed the election only after its stall.
+            case STARTED -> election.leader() == null ? 1 : 4; // A start explains only the server's own campaign.
+        };
+    }
+
+    /** Summarizes an election of which the records have only the result. */
+    private static ElectionSummary ofMissed(Election best, @Nullable NodeId previous, List<Election> records) {
+        String sentence = best.node() + " found leader " + best.leader() + " in term " + best.term()
+                + ", but did not see when or why it was elected.";
+        return new ElectionSummary(
+                best.term(), best.atMillis(), Trigger.OTHER_SERVER, best.leader(), previous, -1, -1, sentence, records);
     }
 
     /** Picks the cause, preferring the previous leader's own diagnosis to another server's timeout. */
@@ -121,8 +144,11 @@ public record ElectionSummary(
             return best.trigger();
         }
         return switch (deposed.trigger()) {
-            case PAUSE, DISK -> deposed.trigger();
-            case CHECK_QUORUM -> best.trigger() == Trigger.TIMEOUT ? Trigger.CHECK_QUORUM : best.trigger();
+            case PAUSE, DISK, TRANSFER -> deposed.trigger();
+            case CHECK_QUORUM ->
+                best.trigger() == Trigger.TIMEOUT || best.trigger() == Trigger.OTHER_SERVER
+                        ? Trigger.CHECK_QUORUM
+                        : best.trigger();
             default -> best.trigger();
         };
     }
@@ -149,6 +175,8 @@ public record ElectionSummary(
                 clauses.add(leaderlessMillis + " ms without a leader");
             } else if (best.node().equals(leader) && best.leaderlessMillis() >= 0) {
                 clauses.add("at least " + best.leaderlessMillis() + " ms without a leader");
+            } else if (!best.wasMissed() && best.leaderlessMillis() >= 0) {
+                clauses.add(best.node() + " had no leader for at least " + best.leaderlessMillis() + " ms");
             }
             return opening + best.term() + ": " + String.join("; ", clauses) + ".";
         }

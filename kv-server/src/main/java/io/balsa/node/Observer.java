@@ -36,7 +36,7 @@ public interface Observer {
     default void vote(Vote vote) {}
 
     /** Called when an AppendEntries message arrives from the current leader, at most once per loop iteration. */
-    default void heardFromLeader() {}
+    default void heardFromLeader(long term) {}
 
     /** Called after a durable write to the log, with its duration. */
     default void committed(long nanos) {}

@@ -72,8 +72,8 @@ final class LeadershipMonitor implements AutoCloseable {
                 .election(
                         election.trigger().word(),
                         election.outcome(),
-                        election.durationMillis(),
-                        election.leaderlessMillis());
+                        election.wasMissed() ? -1 : election.durationMillis(),
+                        election.wasMissed() ? -1 : election.leaderlessMillis());
     }
 
     @Override

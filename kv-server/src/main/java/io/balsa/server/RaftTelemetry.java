@@ -211,8 +211,8 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     }
 
     @Override
-    public void heardFromLeader() {
-        journal.heardFromLeader();
+    public void heardFromLeader(long term) {
+        journal.heardFromLeader(term);
     }
 
     @Override

@@ -55,6 +55,7 @@ class ElectionJournalTest {
         }
 
         void follows(NodeId leader, long term) {
+            journal.heardFromLeader(term); // The Raft loop reports messages before transitions.
             becomes(term, "follower", null, Transition.Trigger.HIGHER_TERM);
             becomes(term, "follower", leader, Transition.Trigger.FOUND_LEADER);
         }
@@ -90,8 +91,8 @@ class ElectionJournalTest {
         n2.follows(N1, 7);
         n3.follows(N1, 7);
         pass(5_000);
-        n2.journal.heardFromLeader();
-        n3.journal.heardFromLeader();
+        n2.journal.heardFromLeader(7);
+        n3.journal.heardFromLeader(7);
     }
 
     private void pass(long millis) {
@@ -421,5 +422,47 @@ class ElectionJournalTest {
         n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
         restartAllAndElectN1(9);
         assertThat(story(9, n1, n2)).startsWith("n1 was elected in term 9");
+    }
+
+    @Test
+    void laterRestartDoesNotRewriteAnElectionWhoseWinnerIsDown() {
+        calm();
+        long electedAt = nowMillis;
+        n3.asks(8, Transition.Trigger.CONNECTION_CLOSED, N2);
+        n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
+        pass(37_000);
+        n1.start();
+        n1.becomes(7, "follower", null, Transition.Trigger.STARTED);
+        n1.follows(N2, 8);
+
+        ElectionSummary summary = ElectionSummary.of(List.of(n1.last(), n3.last()));
+        assertThat(summary.sentence()).contains("n1's process closed its connection");
+        assertThat(summary.atMillis()).isEqualTo(electedAt);
+        assertThat(story(8, n1)).isEqualTo("n1 found leader n2 in term 8, but did not see when or why it was elected.");
+    }
+
+    @Test
+    void partitionedServerStatesNeitherCauseNorOutageNorPredecessor() {
+        calm();
+        n3.asks(8, Transition.Trigger.ELECTION_TIMEOUT, N1, N2);
+        pass(60_000);
+        n3.follows(N2, 11);
+
+        ElectionSummary summary = ElectionSummary.of(List.of(n3.last()));
+        assertThat(summary.sentence()).startsWith("n3 found leader n2 in term 11");
+        assertThat(summary.previousLeader()).isNull();
+        assertThat(summary.leaderlessMillis()).isEqualTo(-1);
+        assertThat(summary.durationMillis()).isEqualTo(-1);
+    }
+
+    @Test
+    void voterMeasuresFromThePreviousLeaderAndStatesTheOutageAsItsOwn() {
+        calm();
+        nowMillis += 1_920;
+        n2TakesOver(Transition.Trigger.ELECTION_TIMEOUT);
+
+        assertThat(n3.last().leaderlessMillis()).isEqualTo(1_920);
+        assertThat(story(8, n3)).endsWith("; n3 had no leader for at least 1920 ms.");
+        assertThat(ElectionSummary.of(List.of(n3.last())).leaderlessMillis()).isEqualTo(-1);
     }
 }

@@ -40,7 +40,7 @@ final class SimulatedObserver implements Observer {
     }
 
     @Override
-    public void heardFromLeader() {
-        journal.heardFromLeader();
+    public void heardFromLeader(long term) {
+        journal.heardFromLeader(term);
     }
 }

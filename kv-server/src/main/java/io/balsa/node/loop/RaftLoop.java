@@ -416,7 +416,7 @@ public final class RaftLoop {
                     && isFromLeader(envelope)) {
                 heardFromLeader = true;
                 catchUp.leaderCommitted(request.leaderCommit(), tick);
-                observer.heardFromLeader();
+                observer.heardFromLeader(request.term());
             }
         }
     }
