@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.node.StorageException;
 import io.balsa.platform.Platform;
+import io.balsa.platform.Renames;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
@@ -16,7 +17,6 @@ import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.UserPrincipal;
 
 /**
@@ -111,7 +111,7 @@ public final class Shrink {
             Files.setOwner(draft, owner); // The server could not open a file that root has created.
         }
         afterStep.run();
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        Renames.atomically(draft, file);
         Directories.flush(environment);
         afterStep.run();
     }

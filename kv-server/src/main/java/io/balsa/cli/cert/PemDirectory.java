@@ -3,6 +3,7 @@ package io.balsa.cli.cert;
 import io.balsa.client.internal.pem.CertifiedKey;
 import io.balsa.client.internal.pem.PemFile;
 import io.balsa.platform.FileModes;
+import io.balsa.platform.Renames;
 import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -77,8 +77,8 @@ final class PemDirectory {
         try {
             stage(key, "PRIVATE KEY", issued.key().getEncoded(), "rw-------");
             stage(certificate, "CERTIFICATE", issued.certificate().getEncoded(), "rw-r--r--");
-            Files.move(staged(key), key, StandardCopyOption.ATOMIC_MOVE);
-            Files.move(staged(certificate), certificate, StandardCopyOption.ATOMIC_MOVE);
+            Renames.atomically(staged(key), key);
+            Renames.atomically(staged(certificate), certificate);
         } catch (CertificateException impossible) {
             throw new IOException(impossible);
         } finally {

@@ -1,6 +1,7 @@
 package io.balsa.cli.support;
 
 import io.balsa.platform.FileModes;
+import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -8,7 +9,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
@@ -31,7 +31,7 @@ final class AtomicFile {
                 result = content.write(Channels.newOutputStream(channel), part);
                 channel.force(true);
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Renames.atomically(part, file);
             flushDirectoryOf(file);
             return result;
         } finally {

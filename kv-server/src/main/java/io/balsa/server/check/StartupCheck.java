@@ -83,6 +83,11 @@ public final class StartupCheck {
 
     private void dataDirectory() {
         Path path = config.dataDirectory();
+        String deadLink = DataDirectory.deadLink(path);
+        if (deadLink != null) {
+            report.error("data-not-writable", "--data-dir", deadLink, DataDirectory.DEAD_LINK_ADVICE);
+            return;
+        }
         String problem = writeProblem(path, true);
         for (String file : List.of("lock", "log/data.mdb", "state/data.mdb")) {
             problem = problem != null ? problem : writeProblem(path.resolve(file), false);

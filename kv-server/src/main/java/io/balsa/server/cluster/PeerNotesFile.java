@@ -2,10 +2,10 @@ package io.balsa.server.cluster;
 
 import static io.balsa.logging.ServerLog.LOG;
 
+import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -31,7 +31,7 @@ final class PeerNotesFile {
     void write(List<String> entries) {
         try {
             Path next = Files.write(file.resolveSibling(file.getFileName() + ".new"), entries);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            Renames.atomically(next, file);
         } catch (IOException failed) {
             LOG.warn("cannot write {}: {}", file, failed.toString());
         }

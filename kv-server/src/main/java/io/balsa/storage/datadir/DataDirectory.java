@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 
@@ -48,6 +49,9 @@ public final class DataDirectory implements AutoCloseable {
      * belongs to the process: closing a second channel on the lock file would also release the first one's lock.
      */
     private static final Set<Path> OPEN_IN_THIS_PROCESS = ConcurrentHashMap.newKeySet();
+
+    public static final String DEAD_LINK_ADVICE =
+            "Mount its disk. If that disk is permanently lost, delete the link and try again.";
 
     private static final String DEFAULT_CLUSTER_ID = "balsa";
 
@@ -191,6 +195,10 @@ public final class DataDirectory implements AutoCloseable {
      * original back. Always flushes, because a killed process may have created them without flushing.
      */
     private void createStoreDirectories() throws IOException {
+        String deadLink = deadLink(path);
+        if (deadLink != null) {
+            throw new StorageException(deadLink + ". " + DEAD_LINK_ADVICE);
+        }
         for (Path store : List.of(log(), state(), incomingState())) {
             boolean isLost = knowsMembers()
                     && !store.equals(incomingState())
@@ -201,6 +209,16 @@ public final class DataDirectory implements AutoCloseable {
             }
         }
         Directories.flush(path);
+    }
+
+    /** Describes a symbolic link of the store whose target does not exist, or returns null if there is none. */
+    public static @Nullable String deadLink(Path directory) {
+        return Stream.of("", "log", "state", "state.new")
+                .map(directory::resolve)
+                .filter(part -> Files.isSymbolicLink(part) && Files.notExists(part))
+                .map(link -> link + " is a symbolic link whose target does not exist")
+                .findFirst()
+                .orElse(null);
     }
 
     private static StorageException inUse(Path path) {
@@ -314,7 +332,19 @@ public final class DataDirectory implements AutoCloseable {
     private static void loadLibrary(Path directory) throws IOException {
         clear(directory); // Remove leftovers of a killed process. Deleting a loaded library is safe.
         NativeLibraries.unpackInto(directory);
-        var unused = Meta.version(); // Load LMDB now, while the directory is known to exist.
+        try {
+            var unused = Meta.version(); // Load LMDB now, while the directory is known to exist.
+        } catch (UnsatisfiedLinkError failure) {
+            throw new StorageException(
+                    "LMDB's native library cannot be loaded from " + System.getProperty("lmdbjava.extract.dir")
+                            + ". If that disk is mounted noexec, mount it with exec, or choose another directory with"
+                            + " JDK_JAVA_OPTIONS='-Dlmdbjava.extract.dir=DIR -Djffi.extract.dir=DIR -Dio.netty.native.workdir=DIR'. Cause: "
+                            + String.valueOf(failure.getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""),
+                    failure);
+        }
     }
 
     /** The real path of the directory. */

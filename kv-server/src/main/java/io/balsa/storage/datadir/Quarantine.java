@@ -1,6 +1,7 @@
 package io.balsa.storage.datadir;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -100,7 +100,7 @@ final class Quarantine {
     private static boolean isMountPoint(Path part) throws IOException {
         String absent = UUID.randomUUID().toString();
         try {
-            Files.move(part.resolve(absent), part.resolveSibling(absent), StandardCopyOption.ATOMIC_MOVE);
+            Renames.atomically(part.resolve(absent), part.resolveSibling(absent));
             return false;
         } catch (NoSuchFileException sameMount) {
             return false;
@@ -115,7 +115,7 @@ final class Quarantine {
             Path part = directory.resolve(name);
             if (Files.isSymbolicLink(part) && !Files.readSymbolicLink(part).isAbsolute()) {
                 Path link = Files.createSymbolicLink(draft.resolve(name), part.toRealPath());
-                Files.move(link, part, StandardCopyOption.ATOMIC_MOVE);
+                Renames.atomically(link, part);
             }
         }
     }
@@ -128,7 +128,7 @@ final class Quarantine {
         }
         Path target = directory.resolve(name);
         if (!Files.exists(target)) {
-            Files.move(directory.resolve(DRAFT), target, StandardCopyOption.ATOMIC_MOVE);
+            Renames.atomically(directory.resolve(DRAFT), target);
             Directories.flush(directory);
             afterStep.run();
         }
@@ -139,7 +139,7 @@ final class Quarantine {
                     throw new StorageException("cannot complete the quarantine because both " + source + " and "
                             + target.resolve(part) + " exist. Move one of them elsewhere.");
                 }
-                Files.move(source, target.resolve(part), StandardCopyOption.ATOMIC_MOVE);
+                Renames.atomically(source, target.resolve(part));
                 Directories.flush(target);
                 Directories.flush(directory);
                 afterStep.run();

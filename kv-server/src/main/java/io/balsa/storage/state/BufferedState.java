@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.platform.Renames;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.SnapshotTransferId;
@@ -12,9 +13,7 @@ import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -497,7 +496,7 @@ public final class BufferedState implements State, AutoCloseable {
             throw new StorageException(replaced + ": cannot install a snapshot because a checkpoint has not finished");
         }
         try {
-            openFile.replace(() -> Files.move(file, replaced, StandardCopyOption.ATOMIC_MOVE));
+            openFile.replace(() -> Renames.atomically(file, replaced));
             Directories.flush(directory);
         } catch (IOException failure) {
             throw new StorageException(replaced + " cannot be replaced by " + file + ": " + failure, failure);
