@@ -1,5 +1,6 @@
 package io.balsa.backup;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.state.SnapshotChanges;
 import java.io.DataInputStream;
@@ -133,10 +134,12 @@ public final class BackupReader implements AutoCloseable {
      * @param source the backup's name in error messages
      * @param visitor receives each state key with its new value, or with null if it was removed; the last change of a
      *     key determines its state
+     * @return the number of records, as for {@link #check()}
      * @throws IOException if the backup is unreadable, corrupt or truncated, possibly after some changes were reported
      */
-    public void replay(Path source, BiConsumer<byte[], byte @Nullable []> visitor) throws IOException {
-        readRecords(new SnapshotChanges(source, visitor));
+    @CanIgnoreReturnValue
+    public long replay(Path source, BiConsumer<byte[], byte @Nullable []> visitor) throws IOException {
+        return readRecords(new SnapshotChanges(source, visitor));
     }
 
     private long readRecords(SnapshotDecoder.Sink sink) throws IOException {

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
             "",
             "Example:",
             "  balsa recover --data-dir data/n2 --raft 127.0.0.1:9082 --yes",
-            "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082",
+            "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082 --join",
             "Then start the other servers with --join and empty data"
                     + " directories, and add them with 'balsa member add'.",
             "",

@@ -5,6 +5,7 @@ import io.balsa.backup.BackupReader;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
+import io.balsa.cli.transfer.BackupContents;
 import io.balsa.kv.Access;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.StorageException;
@@ -105,10 +106,12 @@ public final class RestoreCommand implements Callable<Integer> {
         try {
             if (checkOnly) {
                 try (BackupReader backup = source.open(streams)) {
-                    out.println(source.name() + " is valid: " + backup.check() + " records of cluster "
+                    BackupContents contents = BackupContents.read(backup, RawArguments.file(source.name()));
+                    out.println(source.name() + " is valid: " + contents.records() + " records of cluster "
                             + backup.head().cluster() + " up to log entry "
                             + backup.head().index() + ", as of "
                             + backup.head().time());
+                    out.println(contents.describe());
                     backup.head().warning().ifPresent(spec.commandLine().getErr()::println);
                 }
                 return 0;

@@ -127,7 +127,6 @@ record SingleNodeCluster(String id, String raft) {
                         dataDirectory.toString(),
                         "--raft",
                         raft,
-                        "--cluster-id",
-                        id));
+                        "--join"));
     }
 }

@@ -55,7 +55,10 @@ final class MembershipCheck {
     }
 
     private void checkJoin() {
-        if (!soleVoter) {
+        // A restored or recovered cluster has no founders, and its first server is meant to have --join.
+        boolean isRestored =
+                directory.founders().isEmpty() && directory.members().all().size() == 1;
+        if (!soleVoter || isRestored) {
             report.note(
                     "--join",
                     "has no effect, because the data directory already belongs to a cluster",
@@ -65,7 +68,7 @@ final class MembershipCheck {
         String problem = standalone() + ", which cannot join another cluster";
         String advice = " To join without the data, " + joinSteps();
         // Fail only if the cluster never had other members. Otherwise, --join may be left over from before the cluster
-        // shrank or was recovered.
+        // shrank.
         if (directory.founders().equals(List.of(self))
                 && directory.members().all().size() == 1) {
             report.error(STANDALONE, "--join", problem, "To keep its data, remove --join." + advice);
