@@ -36,7 +36,7 @@ final class ServerQuery implements AutoCloseable {
     Response get(String url, String path, String field) {
         try {
             long sent = System.currentTimeMillis();
-            return read(calls.get(url, path), field, sent);
+            return read(send(url, path), field, sent);
         } catch (TransportException failure) {
             return Response.failed(ExitCodes.oneLine(explain(failure, url)));
         } catch (IllegalArgumentException malformedUrl) {
@@ -46,6 +46,18 @@ final class ServerQuery implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return Response.failed("interrupted");
+        }
+    }
+
+    /** Connects a second time if the first connection is closed: a busy server abandons a slow TLS handshake. */
+    private Reply send(String url, String path) throws TransportException, TimeoutException, InterruptedException {
+        try {
+            return calls.get(url, path);
+        } catch (TransportException failure) {
+            if (failure.isPermanent()) {
+                throw failure;
+            }
+            return calls.get(url, path);
         }
     }
 
@@ -100,7 +112,9 @@ final class ServerQuery implements AutoCloseable {
         if (failure.isPermanent()) {
             return isTls ? cause + "; check --endpoints, --cacert, --cert and --key" : "not queried: " + cause;
         }
-        return failure.maybeSent() ? cause + "; the server may require " + (isTls ? "--cert" : "https://") : cause;
+        return failure.maybeSent()
+                ? cause + "; the server may be overloaded, or require " + (isTls ? "--cert" : "https://")
+                : cause;
     }
 
     @Override
