@@ -121,6 +121,7 @@ public final class ServerProcess {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
         exits.started(process);
+        Orphans.prevent(process);
     }
 
     /** Adds arguments for later starts. */
