@@ -51,6 +51,8 @@
     <!-- But for what is published. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Maven Central's publishing plugin ignores maven.deploy.skip. -->
+    <skipPublishing>${maven.deploy.skip}</skipPublishing>
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
