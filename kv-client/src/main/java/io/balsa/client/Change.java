@@ -10,12 +10,13 @@ public final class Change {
     private final long revision;
     private final @Nullable KeyValue now;
     private final @Nullable KeyValue previous;
+    private final boolean expired;
 
     /** Why a typed cache has ignored this change, or null if it has not. */
     private final @Nullable UndecodableException failure;
 
-    private Change(Key key, long revision, @Nullable KeyValue now, @Nullable KeyValue previous) {
-        this(key, revision, now, previous, null);
+    private Change(Key key, long revision, @Nullable KeyValue now, @Nullable KeyValue previous, boolean expired) {
+        this(key, revision, now, previous, expired, null);
     }
 
     private Change(
@@ -23,7 +24,9 @@ public final class Change {
             long revision,
             @Nullable KeyValue now,
             @Nullable KeyValue previous,
+            boolean expired,
             @Nullable UndecodableException failure) {
+        this.expired = expired;
         this.failure = failure;
         this.key = Objects.requireNonNull(key, "key is null");
         this.revision = revision;
@@ -38,7 +41,7 @@ public final class Change {
      * @return the change
      */
     public static Change put(KeyValue now) {
-        return new Change(now.key(), now.modRevision(), now, null);
+        return new Change(now.key(), now.modRevision(), now, null, false);
     }
 
     /**
@@ -49,7 +52,18 @@ public final class Change {
      * @return the change
      */
     public static Change delete(Key key, long revision) {
-        return new Change(key, revision, null, null);
+        return new Change(key, revision, null, null, false);
+    }
+
+    /**
+     * Creates a change that represents a key whose lease has expired.
+     *
+     * @param key the key
+     * @param revision the revision of the deletion
+     * @return the change
+     */
+    public static Change expiry(Key key, long revision) {
+        return new Change(key, revision, null, null, true);
     }
 
     /**
@@ -59,15 +73,15 @@ public final class Change {
      * @return the modified copy
      */
     public Change withPrevious(KeyValue entry) {
-        return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"));
+        return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"), expired);
     }
 
     Change replacing(@Nullable KeyValue entry) {
-        return new Change(key, revision, now, entry);
+        return new Change(key, revision, now, entry, expired);
     }
 
     Change undecodable(UndecodableException cause) {
-        return new Change(key, revision, now, null, cause);
+        return new Change(key, revision, now, null, expired, cause);
     }
 
     @Nullable
@@ -98,6 +112,16 @@ public final class Change {
      */
     public Optional<KeyValue> previous() {
         return Optional.ofNullable(previous);
+    }
+
+    /**
+     * Returns whether the key was deleted because its lease or TTL expired. {@link #equals} ignores this, so an expiry
+     * equals the corresponding {@link #delete}.
+     *
+     * @return false for a revoked lease, and for a deletion that a cache has found only by reloading its keys
+     */
+    public boolean expired() {
+        return expired;
     }
 
     @Override

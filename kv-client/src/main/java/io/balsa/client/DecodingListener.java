@@ -28,7 +28,10 @@ final class DecodingListener<T> implements WatchListener {
         for (Change change : changes.changes()) {
             KeyValue now = change.now().orElse(null);
             if (now == null) {
-                decoded.add(withPrevious(TypedChange.delete(change.key(), change.revision()), change));
+                TypedChange<T> deleted = change.expired()
+                        ? TypedChange.expiry(change.key(), change.revision())
+                        : TypedChange.delete(change.key(), change.revision());
+                decoded.add(withPrevious(deleted, change));
                 continue;
             }
             TypedValue<T> value = TypedValue.of(now, codec);

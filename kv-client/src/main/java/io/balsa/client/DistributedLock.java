@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * A distributed lock that is granted in first-come, first-served order. This class is immutable and thread-safe.
  *
  * <pre>{@code
- * try (Held held = client.lock("report").acquire(Duration.ofMinutes(1))) {
+ * try (Held held = client.lock("report").value("my-host").acquire(Duration.ofMinutes(1))) {
  *     client.put("report", text, CallOption.fence(held));     // throws if the lock was lost
  * }
  * }</pre>

@@ -14,12 +14,15 @@ public final class TypedChange<T> {
     private final long revision;
     private final @Nullable TypedValue<T> now;
     private final @Nullable TypedValue<T> previous;
+    private final boolean expired;
 
-    private TypedChange(Key key, long revision, @Nullable TypedValue<T> now, @Nullable TypedValue<T> previous) {
+    private TypedChange(
+            Key key, long revision, @Nullable TypedValue<T> now, @Nullable TypedValue<T> previous, boolean expired) {
         this.key = Objects.requireNonNull(key, "key is null");
         this.revision = revision;
         this.now = now;
         this.previous = previous;
+        this.expired = expired;
     }
 
     /**
@@ -30,7 +33,7 @@ public final class TypedChange<T> {
      * @return the change
      */
     public static <T> TypedChange<T> put(TypedValue<T> now) {
-        return new TypedChange<>(now.key(), now.modRevision(), now, null);
+        return new TypedChange<>(now.key(), now.modRevision(), now, null, false);
     }
 
     /**
@@ -42,7 +45,19 @@ public final class TypedChange<T> {
      * @return the change
      */
     public static <T> TypedChange<T> delete(Key key, long revision) {
-        return new TypedChange<>(key, revision, null, null);
+        return new TypedChange<>(key, revision, null, null, false);
+    }
+
+    /**
+     * Creates a change that represents a key whose lease has expired.
+     *
+     * @param <T> the type of the values
+     * @param key the key
+     * @param revision the revision of the deletion
+     * @return the change
+     */
+    public static <T> TypedChange<T> expiry(Key key, long revision) {
+        return new TypedChange<>(key, revision, null, null, true);
     }
 
     /**
@@ -52,7 +67,7 @@ public final class TypedChange<T> {
      * @return the modified copy
      */
     public TypedChange<T> withPrevious(TypedValue<T> entry) {
-        return new TypedChange<>(key, revision, now, Objects.requireNonNull(entry, "entry is null"));
+        return new TypedChange<>(key, revision, now, Objects.requireNonNull(entry, "entry is null"), expired);
     }
 
     /** {@return the key that changed} */
@@ -83,6 +98,11 @@ public final class TypedChange<T> {
      */
     public Optional<TypedValue<T>> previous() {
         return Optional.ofNullable(previous);
+    }
+
+    /** {@return whether the lease or TTL of the key expired, as for {@link Change#expired}} */
+    public boolean expired() {
+        return expired;
     }
 
     @Override

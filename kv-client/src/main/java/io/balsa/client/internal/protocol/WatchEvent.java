@@ -39,7 +39,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         }
         return switch (members.type) {
             case "put" -> members.change(Change.put(members.item.toKeyValue()));
-            case "delete" -> members.change(Change.delete(members.item.toKey(), members.numbers.need("revision")));
+            case "delete" -> members.change(members.deletion());
             // Reported as a delete of the lock's name, only to wake the listener. The listener then reads the current
             // holder from a server, because the holder may have changed again.
             case "lock" ->
@@ -61,6 +61,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         private String name = "";
         private boolean more;
         private boolean slow;
+        private boolean expired;
         private @Nullable KeyValue previous;
 
         @Override
@@ -69,12 +70,18 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
                 case "type" -> type = json.getText();
                 case "name" -> name = json.getText();
                 case "slow" -> slow = json.getBooleanValue();
+                case "expired" -> expired = json.getBooleanValue();
                 case "more" -> more = json.getBooleanValue();
                 case "previous" ->
                     previous = json.currentToken() == JsonToken.VALUE_NULL ? null : Responses.keyValue(json);
                 case "revision" -> numbers.read(member, json);
                 default -> item.read(member, json);
             }
+        }
+
+        private Change deletion() throws IOException {
+            long at = numbers.need("revision");
+            return expired ? Change.expiry(item.toKey(), at) : Change.delete(item.toKey(), at);
         }
 
         private WatchEvent change(Change change) throws IOException {
