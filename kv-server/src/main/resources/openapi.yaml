@@ -902,6 +902,37 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+  /v1/lock-history:
+    get:
+      operationId: getLockHistory
+      tags: [locks]
+      summary: List the recent holders of a lock
+      description: |
+        Returns up to 32 holders, newest first, as this server has recorded them in memory. After a restart or a snapshot, other
+        servers may know more. A lock without recorded holders has an empty list. Requires `read` or `lock` permission on the name.
+      parameters:
+        - $ref: '#/components/parameters/lockInQuery'
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/LockHistory'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /v1/batch:
     post:
       operationId: batch
@@ -2183,6 +2214,12 @@ components:
       description: The lock name (1 to 255 bytes), percent-encoded. Slashes do not need to be encoded.
       required: true
       schema: {type: string, minLength: 1}
+    lockInQuery:
+      name: name
+      in: query
+      required: true
+      description: The name of the lock or election.
+      schema: {type: string, minLength: 1}
     lockPrefix:
       name: prefix
       in: query
@@ -2642,6 +2679,21 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Holders'}
+    LockHistory:
+      description: The recent holders of a lock.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/LockHistory'}
     Deleted:
       description: The number of deleted keys.
       headers:
@@ -3295,6 +3347,32 @@ components:
         more: {type: boolean}
         cursor: {type: string}
         revision: {$ref: '#/components/schemas/Revision'}
+    LockHistory:
+      type: object
+      additionalProperties: false
+      required: [name, server, completeSince, holders]
+      properties:
+        name: {type: string}
+        server: {$ref: '#/components/schemas/NodeId'}
+        completeSince: {description: Every holder that ended after this time is listed., type: string, format: date-time}
+        holders: {type: array, items: {$ref: '#/components/schemas/Hold'}}
+    Hold:
+      type: object
+      additionalProperties: false
+      required: [fence, value, user, start, end, state, endedBy]
+      properties:
+        fence: {$ref: '#/components/schemas/Revision'}
+        value: {type: string}
+        user: {description: Null if authentication was off., type: [string, 'null']}
+        start: {description: "On this server's clock. Null if it did not observe the time, as after a restart.", type: [string, 'null'], format: date-time}
+        end: {description: "Null while the lock is held, or if this server did not observe the time.", type: [string, 'null'], format: date-time}
+        state:
+          description: |
+            `revoked` means that another user released the lock or revoked its lease. `abandoned` means that a server released it,
+            because the waiting client had disconnected or lost its permission. Without authentication, both appear as `released`.
+          type: string
+          enum: [held, released, expired, revoked, abandoned]
+        endedBy: {description: "The user whose request ended the hold, if any.", type: [string, 'null']}
     NodeId: {type: string, pattern: '^n[1-9][0-9]*$'}
     KeyValue:
       type: object
@@ -3943,8 +4021,8 @@ components:
         trigger: {$ref: '#/components/schemas/ElectionTrigger'}
         leader: {description: "The elected server, or null if no winner is known.", type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         previousLeader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
-        durationMillis: {description: The time from the start of the election until the new leader was known., type: [integer, 'null'], format: int64, minimum: 0}
-        leaderlessMillis: {description: "The time from the last message of the previous leader until the new leader was known. Null if unknown, as after a restart of all servers, for which `explanation` gives a lower bound.", type: [integer, 'null'], format: int64, minimum: 0}
+        durationMillis: {description: "The time from the start of the election until the new leader was known. Null if there is no winner, or no reachable server saw the election; `at` is then only when one server noticed a change.", type: [integer, 'null'], format: int64, minimum: 0}
+        leaderlessMillis: {description: "The time from the last message of the previous leader until the new leader was known. Null if the winner is unreachable, and after a restart of all servers, for which `explanation` gives a lower bound.", type: [integer, 'null'], format: int64, minimum: 0}
         explanation: {type: string}
     ElectionTrigger:
       type: string

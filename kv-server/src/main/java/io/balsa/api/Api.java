@@ -26,6 +26,7 @@ import io.balsa.api.keys.AppendService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
 import io.balsa.api.lease.LeaseService;
+import io.balsa.api.lease.LockHistoryService;
 import io.balsa.api.lease.LockService;
 import io.balsa.api.lease.RenewalBatcher;
 import io.balsa.api.support.ClusterAuthorizer;
@@ -40,6 +41,7 @@ import io.balsa.backup.Backups;
 import io.balsa.http.Headers;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
+import io.balsa.lockhistory.LockHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreView;
 import io.balsa.node.LeaderTransfer;
@@ -66,6 +68,7 @@ public record Api(
         RemoteServers others,
         Metrics metrics,
         Watches watches,
+        LockHistory lockHistory,
         Backups backups,
         String version)
         implements Service {
@@ -103,6 +106,7 @@ public record Api(
                 new TxnService(gateway),
                 new LeaseService(gateway, new RenewalBatcher(routes::after)),
                 new LockService(gateway),
+                new LockHistoryService(gateway, lockHistory),
                 new MemberService(
                         gateway, cluster, memberProbe, authorizer, new HealthProbe(responses.node, others, own)),
                 new LeaderService(gateway, others, leaderTransfer, authorizer),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An executed or attempted operation in the audit log.
  *
  * @param principal the user or the names in the client's certificate, or null if unknown
- * @param from the client's address
+ * @param from the client's address, or a word for another origin, such as {@code server}
  * @param operation the operation, such as {@code DELETE /v1/cluster/members/{id}}
  * @param target the target, such as {@code n4}, or null if there is none
  * @param status the HTTP status; 499 if the client disconnected before the response

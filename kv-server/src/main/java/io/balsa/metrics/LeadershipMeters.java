@@ -1,19 +1,29 @@
 package io.balsa.metrics;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Metrics of elections, and of the process pauses that often cause them. */
+/** Metrics of Raft elections and lost locks, and of the process pauses that often cause elections. */
 public final class LeadershipMeters {
     private final Meters meters;
     private final Timer pauses;
+    private final Counter expiredHolders;
 
     LeadershipMeters(Meters meters) {
         this.meters = meters;
+        expiredHolders = meters.counter(
+                "balsa.locks.expired",
+                "Lock holders and elected applications whose lease expired. Every server counts the same events, except while it catches up",
+                null);
         pauses = meters.timer(
                 "balsa.process.pauses",
                 "Duration of process pauses of 20 ms or more, such as garbage collection pauses",
                 Meters.REQUEST_BUCKETS);
+    }
+
+    public void holderExpired() {
+        expiredHolders.increment();
     }
 
     public void paused(long nanos) {
@@ -45,7 +55,7 @@ public final class LeadershipMeters {
                 durationMillis);
         time(
                 "balsa.elections.leaderless",
-                "Time from the last message of the previous leader until the new leader was known",
+                "Time from this server's last message from the previous leader until it knew the new leader",
                 outcome,
                 leaderlessMillis);
     }

@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.kv.ChangeListener;
+import io.balsa.kv.HolderListener;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Observer;
 import io.balsa.node.RevisionListener;
@@ -43,6 +44,10 @@ final class ConsensusCore {
     /** Returns the last applied membership, or else the initial one, or an empty one if the server has neither. */
     Membership membership() {
         return membership;
+    }
+
+    void setHolderListener(HolderListener listener) {
+        stateMachine.setHolderListener(listener);
     }
 
     /** Creates the Raft loop. Call it once. */

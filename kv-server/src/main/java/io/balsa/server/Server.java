@@ -12,6 +12,7 @@ import io.balsa.forward.ForwardedRequests;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
+import io.balsa.lockhistory.LockHistory;
 import io.balsa.logging.ServerLog;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -23,6 +24,7 @@ import io.balsa.node.SpaceGuard;
 import io.balsa.node.StallGuard;
 import io.balsa.node.StorageException;
 import io.balsa.node.TurnBudget;
+import io.balsa.node.loop.RaftLoop;
 import io.balsa.node.loop.RaftThread;
 import io.balsa.server.auth.AuthenticationGuard;
 import io.balsa.server.auth.OperatorToken;
@@ -62,7 +64,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -156,8 +157,9 @@ public final class Server implements AutoCloseable {
                 tls.raft());
         spaceMonitor = new DiskSpaceMonitor(config.id(), store.space(), peers);
 
+        RaftLoop loop = core.loop(snapshots, peers.transport(), watches::stateAdvanced, telemetry, turnBudget());
         raftThread = new RaftThread(
-                core.loop(snapshots, peers.transport(), watches::stateAdvanced, telemetry, turnBudget()),
+                loop,
                 peers.transport().thread(),
                 new StallGuard(config.timeouts()),
                 REQUESTS_MAX,
@@ -170,7 +172,7 @@ public final class Server implements AutoCloseable {
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
         shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), metrics));
-        api = api(forwarding);
+        api = api(forwarding, recordHolders(core, loop));
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString()));
         http = httpServer(httpConfig);
@@ -188,6 +190,12 @@ public final class Server implements AutoCloseable {
                 new PeerReports(peers.transport()),
                 config.leaderPriority(),
                 leadership.journal());
+    }
+
+    private LockHistory recordHolders(ConsensusCore core, RaftLoop loop) {
+        HolderTelemetry holders = new HolderTelemetry(loop::isApplyingRecentEntry, metrics, this::audit);
+        core.setHolderListener(holders);
+        return holders.history();
     }
 
     private TurnBudget turnBudget() {
@@ -296,7 +304,7 @@ public final class Server implements AutoCloseable {
         return server;
     }
 
-    private Api api(ForwardingNode forwarding) {
+    private Api api(ForwardingNode forwarding, LockHistory lockHistory) {
         return new Api(
                 shared.cluster(),
                 new LocalSettings(
@@ -318,6 +326,7 @@ public final class Server implements AutoCloseable {
                         shared.forwardingTransfer()),
                 metrics,
                 watches,
+                lockHistory,
                 shared.backups(),
                 version());
     }
@@ -400,16 +409,19 @@ public final class Server implements AutoCloseable {
                 vertx.isNativeTransportEnabled() ? "epoll" : "NIO");
     }
 
+    /** Records on a worker thread: the first entry opens the audit file, which must not block Raft's thread. */
+    private void audit(AuditEntry entry) {
+        vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
+    }
+
     private void manageTokens() throws IOException {
-        // Record on a worker thread: the first entry opens the audit file, which must not block Raft's thread.
-        Consumer<AuditEntry> record = entry -> vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
-        OperatorToken token = new OperatorToken(raftThread, host.console(), record, config.access());
+        OperatorToken token = new OperatorToken(raftThread, host.console(), this::audit, config.access());
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
                     OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
         }
-        TokenExpiry expiry = new TokenExpiry(raftThread, record);
+        TokenExpiry expiry = new TokenExpiry(raftThread, this::audit);
         long startNanos = System.nanoTime();
         vertx.setPeriodic(
                 TokenExpiry.INTERVAL_MILLIS,

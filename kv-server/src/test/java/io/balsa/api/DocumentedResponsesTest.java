@@ -200,6 +200,9 @@ class DocumentedResponsesTest {
         server.get(lock);
         server.get("/v1/locks");
         server.get("/v1/locks?x");
+        server.get("/v1/lock-history");
+        server.get("/v1/lock-history?name=every");
+        server.get("/v1/lock-history?name=" + "l".repeat(256));
         server.delete(lock);
         server.delete(held);
         server.delete(held);
@@ -220,6 +223,7 @@ class DocumentedResponsesTest {
         Runnable all = () -> {
             server.get(lock);
             server.get("/v1/locks");
+            server.get("/v1/lock-history?name=every");
             server.send("POST", lock, ttl, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.delete(held, "Idempotency-Key", "late", "Idempotency-Since", "0");
         };

@@ -8,6 +8,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.lockhistory.LockHistory;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
@@ -56,6 +57,7 @@ public final class InProcessNode implements Node, AutoCloseable {
 
     public final Watches watches =
             new Watches(1 << 20, 300, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + clockOffsetMillis.get());
+    public final LockHistory lockHistory = new LockHistory(System::currentTimeMillis, () -> true);
     private final KvStateMachine machine = new KvStateMachine(new MemoryState(), watches.log());
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
@@ -87,6 +89,10 @@ public final class InProcessNode implements Node, AutoCloseable {
     private volatile long lastSince = -1;
     private volatile BiFunction<MembershipChange, Long, ChangeResult> changeResult =
             (change, expected) -> new ChangeResult.Changed(membership, leader, 7);
+
+    public InProcessNode() {
+        machine.setHolderListener(lockHistory);
+    }
 
     private static ThreadFactory daemon() {
         return task -> {

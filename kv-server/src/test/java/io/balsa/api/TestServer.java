@@ -155,6 +155,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 peers,
                 metrics,
                 node.watches,
+                node.lockHistory,
                 new TestBackups(),
                 "0.1.0-test");
         api = new HttpServer(config, metrics, routes -> {

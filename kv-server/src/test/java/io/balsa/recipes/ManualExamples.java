@@ -70,7 +70,7 @@ final class ManualExamples {
 
     void preferredCandidate(String address, boolean isPreferred) {
         // Example in leader-election.md
-        DistributedLock preferred = client.lock("scheduler/preferred");
+        DistributedLock preferred = client.lock("scheduler/preferred").value(address);
         HealthCheck check = HealthCheck.of(
                 () -> isHealthy() && (isPreferred || preferred.holder().isEmpty()));
         if (isPreferred) {

@@ -13,6 +13,7 @@ import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.journal.Election;
 import io.balsa.journal.JournalQuery;
+import io.balsa.lockhistory.LockHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.metrics.StoreView;
@@ -136,6 +137,7 @@ public class HttpBenchmark {
                         NO_OTHERS,
                         meters,
                         new Watches(1 << 20, 1_000, () -> 0),
+                        new LockHistory(() -> 0, () -> false),
                         NO_BACKUPS,
                         "benchmark"));
         int port =

@@ -8,6 +8,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ElectionInfo;
 import io.balsa.client.Elections;
 import io.balsa.client.NotAppliedException;
+import io.balsa.logging.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Objects;
@@ -25,7 +26,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "elections",
         mixinStandardHelpOptions = true,
-        description = "Explain recent Raft elections, or show the votes in one term.",
+        description = {
+            "Explain recent Raft elections, or show the votes in one term.",
+            "For the elections of applications, use 'balsa locks NAME --history'."
+        },
         footerHeading = "%nExample:%n",
         footer = {"  balsa elections --limit 5", "  balsa elections 8", "  balsa elections 8 --output json"})
 public final class ElectionsCommand implements Callable<Integer> {
@@ -38,6 +42,7 @@ public final class ElectionsCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "TERM",
+            converter = TermConverter.class,
             description = "Raft term to show. Default: the most recent elections")
     private @Nullable Long term;
 
@@ -134,5 +139,19 @@ public final class ElectionsCommand implements Callable<Integer> {
             }
             json.writeEndArray();
         });
+    }
+
+    /** Parses a term, and points to the right command if it looks like the name of an application's election. */
+    static final class TermConverter implements CommandLine.ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                return Long.valueOf(text);
+            } catch (NumberFormatException name) {
+                throw new CommandLine.TypeConversionException(
+                        "expected the number of a Raft term. For an application's election, run: "
+                                + ShellWords.command("balsa", "locks", ExitCodes.oneLine(text), "--history"));
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.cli.keys;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Change;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code balsa watch}. */
@@ -36,7 +38,8 @@ import picocli.CommandLine.Spec;
                     + " that are no longer available as lost. With --output json, each line is an"
                     + " object whose 'type' is put, delete, progress or reset. A progress event marks"
                     + " the end of the --initial keys. A reset event means that changes after"
-                    + " 'revision' were lost; with --initial, all keys are then printed again."
+                    + " 'revision' were lost; with --initial, all keys are then printed again.",
+            "If a key's lease expired, its delete has 'expired' in JSON, and is marked on a terminal."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -47,6 +50,9 @@ import picocli.CommandLine.Spec;
 public final class WatchCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
+
+    @ParentCommand
+    private @Nullable StandardStreams streams;
 
     @Mixin
     private final ClientOptions options = new ClientOptions();
@@ -112,13 +118,18 @@ public final class WatchCommand implements Callable<Integer> {
                         } else {
                             Json.key(json, change.key().bytes());
                         }
+                        if (change.expired()) {
+                            json.writeBooleanField("expired", true);
+                        }
                         if (change.previous().isPresent()) {
                             Json.keyValueField(
                                     json, "previous", change.previous().get(), true);
                         }
                     });
                 } else {
-                    out.println(text(change));
+                    // A script may take the rest of the line as the key.
+                    boolean isMarked = change.expired() && streams != null && streams.isTerminal();
+                    out.println(text(change) + (isMarked ? "  (expired)" : ""));
                 }
             }
             endIfReaderIsGone();

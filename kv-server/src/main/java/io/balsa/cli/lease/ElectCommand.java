@@ -24,7 +24,8 @@ import picocli.CommandLine.Mixin;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa elect scheduler --value 10.0.0.7:8080 -- ./scheduler",
-            "  curl http://127.0.0.1:8081/v1/locks/scheduler      # show the leader",
+            "  balsa locks scheduler              # show the leader",
+            "  balsa locks scheduler --history    # and its predecessors",
             "",
             "Exit codes: the exit code of the service, or one of those listed by 'balsa lock --help'."
         })

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExample:%n",
         footer = {
-            "  balsa lock backup -- pg_dump -f /backup/all.sql",
+            "  balsa lock backup --value \"$(hostname)\" -- pg_dump -f /backup/all.sql",
             "  balsa lock nightly --wait 1s -- ./report  # skip if the lock is held",
             "",
             "Exit codes: the exit code of the command, or 123 lock lost, 124 lock"

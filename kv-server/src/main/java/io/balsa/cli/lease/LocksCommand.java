@@ -1,6 +1,7 @@
 package io.balsa.cli.lease;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.cluster.LockHistoryQuery;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -11,6 +12,7 @@ import io.balsa.client.Holder;
 import io.balsa.client.ListQuery;
 import io.balsa.client.LockInfo;
 import io.balsa.client.LockPage;
+import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +31,12 @@ import picocli.CommandLine.Parameters;
                     + " A fencing token is also the ID of its lease. Locks of the etcd port are keys, and are not shown."
         },
         footerHeading = "%nExample:%n",
-        footer = {"  balsa locks", "  balsa locks scheduler", "  balsa locks scheduler -o json | jq -r .value"})
+        footer = {
+            "  balsa locks",
+            "  balsa locks scheduler",
+            "  balsa locks scheduler --history",
+            "  balsa locks scheduler -o json | jq -r .value"
+        })
 public final class LocksCommand extends ClientCommand {
     private static final int LISTED_VALUE_CHARS_MAX = 80;
 
@@ -42,8 +49,17 @@ public final class LocksCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "List only the names with this prefix.")
     private @Nullable String prefix;
 
+    @Option(
+            names = "--history",
+            description =
+                    "Show the recent holders of NAME, newest first, and how each one ended. Exits with 1 if none is recorded.")
+    private boolean history;
+
     @Override
-    protected int call(BalsaClient client) throws IOException {
+    protected int call(BalsaClient client) throws IOException, InterruptedException {
+        if (name == null && history) {
+            throw new IllegalArgumentException("--history requires the name of a lock or election");
+        }
         if (name == null) {
             list(client, prefix == null ? "" : prefix);
             return ExitCodes.OK;
@@ -51,7 +67,11 @@ public final class LocksCommand extends ClientCommand {
         if (prefix != null) {
             throw new IllegalArgumentException("specify either a name or --prefix");
         }
+        // The history also needs this read, which waits for a leader and reports a denial as every command does.
         LockInfo lock = client.lock(name).info().orElse(null);
+        if (history) {
+            return printHistory(client, name);
+        }
         if (lock == null) {
             line().getErr().println("balsa: no holder: " + ExitCodes.oneLine(name) + recipeHint(client, name));
             return ExitCodes.NOT_FOUND;
@@ -60,8 +80,34 @@ public final class LocksCommand extends ClientCommand {
             printJson(lock);
         } else {
             printQueue(lock);
+            adviseValue(lock.holder().value().isEmpty());
         }
         return ExitCodes.OK;
+    }
+
+    private int printHistory(BalsaClient client, String lock) throws IOException, InterruptedException {
+        JsonObject found = LockHistoryQuery.fetch(clientOptions(), lock);
+        List<JsonObject> holders = found.objects("holders");
+        if (json()) {
+            LockHistoryOutput.json(line().getOut(), found);
+        } else {
+            LockHistoryOutput.text(line().getOut(), found);
+            adviseValue(holders.stream().anyMatch(hold -> hold.text("value").isEmpty()));
+        }
+        if (holders.isEmpty()) {
+            line().getErr().println("balsa: no recorded holder: " + ExitCodes.oneLine(lock) + recipeHint(client, lock));
+            return ExitCodes.NOT_FOUND;
+        }
+        return ExitCodes.OK;
+    }
+
+    private void adviseValue(boolean isMissing) {
+        if (isMissing) {
+            line().getErr()
+                    .println(
+                            "balsa: a holder has no value. To identify it, pass --value \"$(hostname)\" to 'balsa lock' or 'balsa elect',"
+                                    + " or set the lock's value in Java or HTTP.");
+        }
     }
 
     /** Points to a read-write lock or semaphore of this name that is in use, or returns an empty string. */
@@ -83,10 +129,12 @@ public final class LocksCommand extends ClientCommand {
     private void list(BalsaClient client, String names) throws IOException {
         Table table = new Table("NAME", "FENCE", "TTL", "REMAINING", "WAITERS", "VALUE");
         String cursor = null;
+        boolean lacksValue = false;
         do {
             LockPage page = client.listLocks(names, cursor);
             for (LockInfo lock : page.items()) {
                 Holder holder = lock.holder();
+                lacksValue |= holder.value().isEmpty();
                 if (json()) {
                     printJson(lock);
                 } else {
@@ -103,6 +151,7 @@ public final class LocksCommand extends ClientCommand {
         } while (cursor != null && !line().getOut().checkError());
         if (!json()) {
             table.print(line().getOut());
+            adviseValue(lacksValue);
         }
     }
 
@@ -129,7 +178,7 @@ public final class LocksCommand extends ClientCommand {
         };
     }
 
-    private static String orDash(String value) {
+    static String orDash(String value) {
         return value.isEmpty() ? "-" : value;
     }
 

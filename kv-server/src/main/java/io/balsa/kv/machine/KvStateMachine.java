@@ -5,7 +5,9 @@ import io.balsa.kv.AccessCommand;
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
 import io.balsa.kv.CommandVersions;
+import io.balsa.kv.Credential;
 import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HolderListener;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
@@ -107,6 +109,11 @@ public final class KvStateMachine {
         locks.setListener(listener);
     }
 
+    /** Sets the listener for lock holders and ended leases, replacing the previous one. */
+    public void setHolderListener(HolderListener listener) {
+        locks.holders.setListener(listener);
+    }
+
     /** Rebuilds all in-memory caches from the state, for example after a snapshot has replaced it. */
     public void reload() {
         readAhead.reset();
@@ -116,6 +123,7 @@ public final class KvStateMachine {
         idempotency.reload();
         sessions.reload();
         leaseTable.reload();
+        locks.holders.reload();
         access.reload();
         history.reload();
         changes.replaced(revision.last());
@@ -149,7 +157,7 @@ public final class KvStateMachine {
             Command decoded = CommandCodec.decode(command);
             outcome = lacksCaller(decoded)
                     ? new Outcome.Denied(revision.last(), false)
-                    : decoded.accept(new Dispatcher(command, null));
+                    : decoded.accept(new Dispatcher(command, null, false));
         } catch (MalformedCommandException malformed) {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
@@ -400,11 +408,13 @@ public final class KvStateMachine {
     private final class Dispatcher implements Command.Handler<Outcome> {
         private final ByteBuffer bytes;
         private final @Nullable String user;
+        private final boolean isFromServer;
 
         /** Creates the dispatcher for one log entry, whose complete encoded command is {@code bytes}. */
-        Dispatcher(ByteBuffer bytes, @Nullable String user) {
+        Dispatcher(ByteBuffer bytes, @Nullable String user, boolean isFromServer) {
             this.bytes = bytes;
             this.user = user;
+            this.isFromServer = isFromServer;
         }
 
         @Override
@@ -472,12 +482,14 @@ public final class KvStateMachine {
                         : denied;
             }
 
-            return authenticated.command().accept(new Dispatcher(bytes, caller));
+            return authenticated
+                    .command()
+                    .accept(new Dispatcher(bytes, caller, authenticated.caller().equals(Credential.SERVER)));
         }
 
         @Override
         public Outcome onLease(LeaseCommand command) {
-            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, owner()));
+            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, owner(), isFromServer));
         }
 
         private @Nullable String owner() {

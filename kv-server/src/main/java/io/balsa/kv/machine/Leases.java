@@ -1,6 +1,7 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.LeaseEnd;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,11 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     private final Revision revision;
     private final LeaseStatistics statistics;
 
-    /** The owner of a new lease, or null for none. */
+    /** The calling user, who owns a new lease; null without authentication. */
     private final @Nullable String owner;
+
+    /** Whether a server proposed the command with its own credential. */
+    private final boolean isFromServer;
 
     Leases(
             LeaseTable leases,
@@ -25,13 +29,15 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             KeyTable keys,
             Revision revision,
             LeaseStatistics statistics,
-            @Nullable String owner) {
+            @Nullable String owner,
+            boolean isFromServer) {
         this.leases = leases;
         this.locks = locks;
         this.keys = keys;
         this.revision = revision;
         this.statistics = statistics;
         this.owner = owner;
+        this.isFromServer = isFromServer;
     }
 
     @Override
@@ -97,7 +103,11 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         long ttl = acquire.ttlMillis();
         long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
         StoredLease.QueueEntry queueEntry = locks.join(acquire.name(), id, acquire.value());
-        leases.add(StoredLease.forLock(queueEntry, id, deadline, ttl).withOwner(owner));
+        StoredLease lease = StoredLease.forLock(queueEntry, id, deadline, ttl).withOwner(owner);
+        leases.add(lease);
+        if (holder == 0) {
+            locks.holders.reachedHead(lease, true);
+        }
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
@@ -127,6 +137,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
 
     /** Removes a lease with its keys and its entry in a lock's queue. Returns the number of deleted keys. */
     private int removeLease(StoredLease lease, boolean isExpiry) {
+        reportEnd(lease);
         if (lease.kind() == LeaseKind.NATIVE) {
             revision.allocate();
         }
@@ -136,5 +147,16 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         }
         leases.remove(lease.id());
         return lease.totalKeys();
+    }
+
+    private void reportEnd(StoredLease lease) {
+        if (leases.isExpired(lease)) {
+            locks.holders.ended(lease, LeaseEnd.Reason.EXPIRED, null);
+        } else if (isFromServer) {
+            locks.holders.ended(lease, LeaseEnd.Reason.ABANDONED, null);
+        } else {
+            boolean isForeign = owner != null && lease.owner() != null && !owner.equals(lease.owner());
+            locks.holders.ended(lease, isForeign ? LeaseEnd.Reason.REVOKED : LeaseEnd.Reason.RELEASED, owner);
+        }
     }
 }

@@ -18,6 +18,8 @@ final class LockTable {
     private static final int LAST_AT = 8;
     private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
+    final HolderEvents holders = new HolderEvents();
+
     private final Records records;
     private final LeaseTable leases;
     private final ChangeRecorder changes;
@@ -115,6 +117,9 @@ final class LockTable {
             boolean holds = previous == null && !leases.isExpired(next);
             long deadline = Math.min(next.deadline(), leases.deadline(next.ttlMillis()));
             leases.update(next, holds ? moved.withDeadline(deadline) : moved);
+            if (previous == null) {
+                holders.reachedHead(next, holds);
+            }
             if (holds) {
                 listener.queueEntryChanged(next.id());
                 changes.lockChanged(

@@ -61,6 +61,11 @@ final class Applier {
         return !backlog.isEmpty() || !budget.allowsApplying();
     }
 
+    /** Returns the entry that the state machine is applying. */
+    LogEntry current() {
+        return backlog.getFirst();
+    }
+
     private boolean canApply() {
         return stateMachine.storage().hasCapacity() && budget.allowsApplying() && !reads.holdsBackEntries();
     }

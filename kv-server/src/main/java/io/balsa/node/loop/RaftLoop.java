@@ -30,6 +30,7 @@ import io.balsa.node.write.VersionActivation;
 import io.balsa.node.write.WriteAdmission;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Envelope;
+import io.balsa.raft.LogEntry;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
 import io.balsa.raft.MembershipCodec;
@@ -84,6 +85,7 @@ public final class RaftLoop {
     private final WaitingReads reads;
     private final LockWaits lockWaits;
     private final CatchUp catchUp;
+    private final RecentCommits recentCommits;
     private final LeaderTracker leader;
     private long tick;
     private long nextExpiryTick = EXPIRE_TICKS;
@@ -150,6 +152,7 @@ public final class RaftLoop {
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.leader = new LeaderTracker(raft);
         this.catchUp = new CatchUp(timeouts);
+        this.recentCommits = new RecentCommits(timeouts);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals, waiters);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
     }
@@ -305,6 +308,9 @@ public final class RaftLoop {
 
     private void applyAndServe(Ready ready) {
         stateMachine.storage().limitCheckpoints(storage.last().index());
+        if (raft.isLeader()) {
+            recentCommits.leaderCommitted(raft.currentTerm(), raft.commitIndex(), true, nanoClock.getAsLong());
+        }
         applier.apply(ready.committed());
         renewals.complete(nanoClock.getAsLong());
         admission.pacer.endTurn(stateMachine.lastApplied(), applier.isBehind());
@@ -416,6 +422,7 @@ public final class RaftLoop {
                     && isFromLeader(envelope)) {
                 heardFromLeader = true;
                 catchUp.leaderCommitted(request.leaderCommit(), tick);
+                recentCommits.leaderCommitted(request.term(), request.leaderCommit(), false, nanoClock.getAsLong());
                 observer.heardFromLeader(request.term());
             }
         }
@@ -486,6 +493,15 @@ public final class RaftLoop {
         admission.stop();
         reads.stop();
         lockWaits.rejectAll(Refusal.STOPPING);
+    }
+
+    /**
+     * Returns whether the entry that is being applied was committed in the last few seconds, unlike one that this server
+     * replays or catches up on. Only a listener of the state machine may call it.
+     */
+    public boolean isApplyingRecentEntry() {
+        LogEntry entry = applier.current();
+        return recentCommits.contains(entry.term(), entry.index(), nanoClock.getAsLong());
     }
 
     NodeStatus.Leadership leadership() {

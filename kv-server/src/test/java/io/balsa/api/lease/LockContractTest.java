@@ -276,4 +276,20 @@ class LockContractTest {
             release(names[i], fences[i]);
         }
     }
+
+    @Test
+    void historyListsHoldersNewestFirstIncludingOneThatPredatesIt() {
+        String history = "/v1/lock-history?name=past%2F..%2Fa";
+        assertThat(server.get(history).json().path("holders")).isEmpty();
+        long first = fence(acquire("past%2F..%2Fa"));
+        server.node.lockHistory.replaced();
+        JsonNode unrecorded = server.get(history).json().path("holders").path(0);
+        assertThat(unrecorded.path("fence").asLong()).isEqualTo(first);
+        assertThat(unrecorded.path("start").isNull()).isTrue();
+
+        release("past%2F..%2Fa", first);
+        long second = fence(acquire("past%2F..%2Fa"));
+        assertThat(server.get(history).json().findValuesAsText("state")).containsExactly("held", "released");
+        release("past%2F..%2Fa", second);
+    }
 }

@@ -40,6 +40,7 @@ final class WatchCommandTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private HttpServer server;
     private volatile String events = EVENTS;
+    private boolean isTerminal;
 
     @BeforeEach
     void start() throws IOException {
@@ -80,6 +81,16 @@ final class WatchCommandTest {
                         "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\",\"value\":\"/w==\",\"encoding\":\"base64\","
                                 + "\"version\":2,\"createRevision\":50,\"modRevision\":58}",
                         "{\"type\":\"delete\",\"revision\":59,\"key\":\"app/a\"}");
+    }
+
+    @Test
+    void expiryIsMarkedExceptInPipedText() {
+        String event = "{\"type\":\"delete\",\"revision\":59,\"key\":\"a\",\"expired\":true}";
+        events = event + "\n";
+        assertThat(linesOf(1, "-o", "json")).containsExactly(event);
+        assertThat(linesOf(1)).containsExactly("59  delete  a");
+        isTerminal = true;
+        assertThat(linesOf(1)).containsExactly("59  delete  a  (expired)");
     }
 
     @Test
@@ -157,7 +168,8 @@ final class WatchCommandTest {
                 () -> Balsa.commandLine(
                                 new ByteArrayInputStream(new byte[0]),
                                 new StandardOutput(out),
-                                new PrintStream(err, true, StandardCharsets.UTF_8))
+                                new PrintStream(err, true, StandardCharsets.UTF_8),
+                                () -> isTerminal)
                         .execute(all.toArray(String[]::new)),
                 threads);
     }

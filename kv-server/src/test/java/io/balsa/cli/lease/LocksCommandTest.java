@@ -75,4 +75,49 @@ final class LocksCommandTest {
         assertThat(terminal.run("locks", "-o", "json")).isZero();
         assertThat(terminal.out()).isEmpty();
     }
+
+    private int history(int status, String body, String output) {
+        terminal.clear();
+        terminal.respondOnce(200, JOB);
+        terminal.respond(status, body);
+        return terminal.run("locks", "job", "--history", "-o", output);
+    }
+
+    @Test
+    void historyShowsHowEachHolderEnded() {
+        String body = "{\"name\":\"job\",\"server\":\"n2\",\"completeSince\":\"2026-06-15T10:00:00Z\",\"holders\":["
+                + "{\"fence\":57,\"value\":\"a\\n\",\"user\":\"app\",\"start\":null,\"end\":\"2026-06-15T11:00:00Z\","
+                + "\"state\":\"revoked\",\"endedBy\":\"ann\"}]}";
+        assertThat(history(200, body, "table")).isZero();
+        assertThat(terminal.out())
+                .containsPattern("57 +unknown +2026-06-\\S+ +revoked by ann +app +a\\\\n\n")
+                .contains("Recorded by n2; complete since 2026-06-");
+        assertThat(history(200, body, "json")).isZero();
+        assertThat(terminal.out().lines()).containsExactly(body);
+        assertThat(history(200, body.replaceAll("\\[.*]", "[]"), "json")).isEqualTo(1);
+    }
+
+    @Test
+    void historyNeedsANameAndANewServer() {
+        assertThat(terminal.run("locks", "--history")).isEqualTo(2);
+        assertThat(history(404, "{\"code\":\"not_found\"}", "table")).isEqualTo(4);
+        assertThat(terminal.err()).contains("0.6.0 or later");
+    }
+
+    @Test
+    void onlyAHolderWithoutAValueGetsAdvice() {
+        terminal.respondOnce(JOB);
+        terminal.respond(200, WEB);
+        assertThat(terminal.run("locks", "job")).isZero();
+        assertThat(terminal.run("locks", "web", "-o", "json")).isZero();
+        assertThat(terminal.err()).isEmpty();
+        assertThat(terminal.run("locks", "web")).isZero();
+        assertThat(terminal.err()).contains("--value");
+    }
+
+    @Test
+    void electionsWithANamePointsToLocks() {
+        assertThat(terminal.run("elections", "app/my job")).isEqualTo(2);
+        assertThat(terminal.err()).contains("balsa locks 'app/my job' --history");
+    }
 }

@@ -1,0 +1,117 @@
+package io.balsa.api.lease;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.lockhistory.Hold;
+import io.balsa.lockhistory.LockHistory;
+import io.balsa.node.Consistency;
+import io.balsa.node.ReadResult;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/lock-history}: the recent holders of a lock, as this server has recorded them. */
+public final class LockHistoryService implements Service {
+    private static final Parameter NAME = new Parameter("name");
+
+    private final NodeGateway gateway;
+    private final LockHistory history;
+
+    public LockHistoryService(NodeGateway gateway, LockHistory history) {
+        this.gateway = gateway;
+        this.history = history;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/v1/lock-history", this::get)
+                .requires(RoutePermission.READ_LOCK)
+                .parameters(NAME, CommonParameters.CONSISTENCY, CommonParameters.TIMEOUT);
+    }
+
+    /** Reads the lock first, which checks the caller's permission and waits until this server is up to date. */
+    private void get(Exchange exchange) {
+        byte[] name = exchange.parameters().bytes(NAME);
+        if (name == null) {
+            throw new Refused(Problem.badRequest("missing parameter 'name': pass the name of a lock or election"));
+        }
+        gateway.read(exchange, new Query.Lock(LeaseParameters.lockName(name), 0), this::found);
+    }
+
+    private void found(Exchange exchange, Query query, QueryResult result) {
+        Key name = ((Query.Lock) query).name();
+        Holder holder = ((QueryResult.Lock) result).holder();
+        LockHistory.View view = history.of(name);
+        if (holder == null || !view.holds().isEmpty()) {
+            send(exchange, name, view);
+            return;
+        }
+        // The holder is older than the history, so only its lease has the user.
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        exchange.delegate();
+        gateway.responses.node.read(
+                new Query.Leases(holder.fence() - 1, 1),
+                Consistency.STALE,
+                timeoutMillis,
+                leases -> exchange.resume(() -> sendUnrecorded(exchange, holder, leases)));
+    }
+
+    private void sendUnrecorded(Exchange exchange, Holder holder, ReadResult leases) {
+        LockHistory.View view = history.of(holder.name()); // The hold may have ended meanwhile.
+        List<Hold> holds = view.holds().isEmpty()
+                ? List.of(Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN))
+                : view.holds();
+        send(exchange, holder.name(), new LockHistory.View(holds, view.completeSinceMillis()));
+    }
+
+    private static @Nullable String ownerOf(long lease, ReadResult leases) {
+        return leases instanceof ReadResult.Served served && served.result() instanceof QueryResult.Leases page
+                ? page.items().stream()
+                        .filter(item -> item.id() == lease)
+                        .findAny()
+                        .map(QueryResult.Leases.Item::owner)
+                        .orElse(null)
+                : null;
+    }
+
+    private void send(Exchange exchange, Key name, LockHistory.View view) {
+        JsonBuffer json = exchange.response().json();
+        json.beginObject();
+        json.textField("name", name.toBytes());
+        json.field("server", gateway.responses.node.status().id().toString());
+        time(json, "completeSince", view.completeSinceMillis());
+        json.beginArray("holders");
+        for (Hold hold : view.holds()) {
+            json.beginObject();
+            json.field("fence", hold.fence());
+            json.textField("value", hold.value());
+            json.nullable("user", hold.user());
+            time(json, "start", hold.startMillis());
+            time(json, "end", hold.endMillis());
+            json.field("state", hold.end() == null ? "held" : hold.end().name().toLowerCase(Locale.ROOT));
+            json.nullable("endedBy", hold.endedBy());
+            json.endObject();
+        }
+        json.endArray();
+        json.endObject();
+        exchange.response().send(200, json);
+    }
+
+    private static void time(JsonBuffer json, String name, long millis) {
+        json.nullable(name, millis == Hold.UNKNOWN ? null : Instant.ofEpochMilli(millis));
+    }
+}

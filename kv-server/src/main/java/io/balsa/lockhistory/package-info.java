@@ -1,0 +1,5 @@
+/** The recent holders of locks and elections, which each server records in memory as it applies the log. */
+@NullMarked
+package io.balsa.lockhistory;
+
+import org.jspecify.annotations.NullMarked;
