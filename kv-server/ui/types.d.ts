@@ -128,6 +128,22 @@ interface Place {
   remainingMillis: number;
 }
 
+interface Hold {
+  fence: number;
+  value: string;
+  user: string | null;
+  start: string | null;
+  end: string | null;
+  state: 'held' | 'released' | 'expired' | 'revoked' | 'abandoned';
+  endedBy: string | null;
+}
+
+interface LockHistory {
+  server: string;
+  completeSince: string;
+  holders: Hold[];
+}
+
 interface HeldLock {
   name: string;
   fence: number;

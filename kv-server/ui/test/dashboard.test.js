@@ -9,6 +9,7 @@ import { checkBrokenJson } from './broken-json.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
+import { checkLockHistory } from './lock-history.js';
 import { checkOutdatedData } from './outdated-data.js';
 import { checkScrolling } from './scrolling.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
@@ -185,6 +186,8 @@ test('what users stored stays text, and bytes are shown as bytes', async () => {
   await picture('locks');
   await close(/TrustedHTML/);
 });
+
+test('the timeline of a lock shows how each holder ended', () => checkLockHistory(follower));
 
 test('all of it works by keyboard', async () => {
   const { page, picture, close } = await open(`${urlOf(follower)}/ui/`);

@@ -1,5 +1,6 @@
 /** The cluster view when the newest election record has no winner. */
 
+import assert from 'node:assert/strict';
 import { open } from './browser.js';
 import { ask, urlOf } from './cluster.js';
 
@@ -12,7 +13,8 @@ export async function checkFailedPreVote(follower) {
     await route.fulfill({ json });
   });
   await page.goto(`${urlOf(follower)}/ui/`);
-  await page.getByText('No winner', { exact: true }).first().waitFor();
+  await page.getByText('Pre-vote only', { exact: true }).first().waitFor();
+  assert.match(await page.locator('.timeline > .current').innerText(), /current leader/);
   await page.getByText(/^since .*, in term \d+$/).waitFor();
   await page.unrouteAll({ behavior: 'wait' });
   await close();

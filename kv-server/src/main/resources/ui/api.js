@@ -77,6 +77,24 @@ export async function get(path, parameters = {}) {
 }
 
 /**
+ * Like {@link get}, but reads this server's local state if no leader is available.
+ *
+ * @param {string} path
+ * @param {Parameters} parameters
+ * @returns {Promise<{ body: any, isStale: boolean }>}
+ */
+export async function getEvenIfStale(path, parameters) {
+  try {
+    return { body: await get(path, parameters), isStale: false };
+  } catch (failure) {
+    if (failure instanceof Refused && failure.status >= 503) {
+      return { body: await get(path, { ...parameters, consistency: 'stale' }), isStale: true };
+    }
+    throw failure;
+  }
+}
+
+/**
  * Whoever leads applies it, whichever server this page came from.
  *
  * @param {'PUT' | 'DELETE'} method

@@ -87,10 +87,10 @@ function wholeCluster(root) {
   /** @param {Cluster} cluster */
   function sinceWhen(cluster) {
     const current = elections.latest();
-    if (cluster.leader === null || current?.term !== cluster.term || current.leader !== cluster.leader) {
+    if (cluster.leader === null || current?.term !== cluster.term || current.leader !== cluster.leader || current.durationMillis === null) {
       return `term ${cluster.term}`;
     }
-    const since = new Date(Date.parse(current.at) + (current.durationMillis ?? 0));
+    const since = new Date(Date.parse(current.at) + current.durationMillis);
     return `since ${time(since)} (${duration(Date.now() - since.getTime())} ago), in term ${cluster.term}`;
   }
 

@@ -6,7 +6,7 @@ import { duration, list, millis, time } from './format.js';
 
 const STEPS = [8, 100, 1000];
 
-/** @typedef {{ election: Election, ledMillis: number | null, isNow: boolean }} Item */
+/** @typedef {{ election: Election, ledMillis: number | null, isNow: boolean, isPreVote: boolean }} Item */
 
 export function electionList() {
   const items = el('ol', { class: 'timeline' });
@@ -48,10 +48,14 @@ function withTimes(elections, cluster) {
   /** @type {number | null} */
   let until = Date.now();
   return elections.map((election) => {
-    const ledMillis = election.leader && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
+    if (election.leader === null && election.term > cluster.term) {
+      return { election, ledMillis: null, isNow: false, isPreVote: true }; // It has not started its term, so it deposed no leader.
+    }
+    const wasMissed = election.leader !== null && election.durationMillis === null;
+    const ledMillis = election.leader && !wasMissed && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
     // After a restart, it is unknown when the previous leader stopped.
-    until = election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
-    return { election, ledMillis, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
+    until = wasMissed || election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
+    return { election, ledMillis, isPreVote: false, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
   });
 }
 
@@ -65,15 +69,17 @@ function electionItem(first) {
   const story = el('p');
   const votes = el('div', { class: 'votes' });
   const details = el('details', { ontoggle: () => details.open && void showVotes(votes, term) }, el('summary', {}, 'Votes', el('span', { class: 'unseen' }, ` in term ${term}`)), votes);
+  const node = el('li', {}, el('div', { class: 'moment' }, when, who, led, gap), story, details);
   return {
-    node: el('li', {}, el('div', { class: 'moment' }, when, who, led, gap), story, details),
+    node,
     /** @param {Item} item */
-    update({ election, ledMillis, isNow }) {
+    update({ election, ledMillis, isNow, isPreVote }) {
+      node.classList.toggle('current', isNow);
       when.dateTime = election.at;
       when.title = election.at;
       text(when, time(new Date(election.at)));
-      text(who, election.leader ?? 'No winner');
-      text(led, isNow ? 'current leader' : ledMillis === null ? '' : `leader for ${duration(ledMillis)}`);
+      text(who, election.leader ?? (isPreVote ? 'Pre-vote only' : 'No winner'));
+      text(led, isPreVote ? 'no new term has started' : isNow ? 'current leader' : ledMillis === null ? '' : `leader for ${duration(ledMillis)}`);
       text(gap, election.leaderlessMillis === null ? '' : `${millis(election.leaderlessMillis)} without a leader`);
       text(story, election.leaderlessMillis === null ? election.explanation : election.explanation.replace(/; \d+ ms without a leader\.$/, '.'));
     },

@@ -1,8 +1,9 @@
 /** The third view: who holds which lock, for how long yet, and who is next. Elections of services are locks, too. */
 
-import { Refused, Silent, get } from './api.js';
+import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { counted, duration, keyName, line, list } from './format.js';
+import { lockHistoryView } from './lock-history.js';
 import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
@@ -15,6 +16,10 @@ const PREFIXES_MAX = 16;
  * @param {Access} access
  */
 export function locksView(root, access) {
+  const name = here().parameters.get('name');
+  if (name) {
+    return lockHistoryView(root, name);
+  }
   const prefix = here().parameters.get('prefix') ?? '';
   const items = el('ul', { class: 'locks' });
   const note = el('p', { class: 'note' }, 'Loading…');
@@ -39,15 +44,7 @@ export function locksView(root, access) {
 
 /** @param {string} prefix */
 async function locksBelow(prefix) {
-  const parameters = { prefix, queue: /** @type {true} */ (true) };
-  try {
-    return await /** @type {Promise<LockPage>} */ (get('v1/locks', parameters));
-  } catch (failure) {
-    if (failure instanceof Refused && failure.status >= 503) {
-      return /** @type {Promise<LockPage>} */ (get('v1/locks', { ...parameters, consistency: 'stale' }));
-    }
-    throw failure;
-  }
+  return /** @type {LockPage} */ ((await getEvenIfStale('v1/locks', { prefix, queue: true })).body);
 }
 
 /**
@@ -73,15 +70,17 @@ function words(locks, areMore, prefix, asked) {
 /** @returns {import('./dom.js').Row<HeldLock>} */
 function lockRow() {
   const name = el('h2');
+  const history = el('a', { class: 'note' }, 'Recent holders');
   const holder = el('p', { class: 'holder' });
   const left = el('p', { class: 'note' });
   const queue = el('ol', { class: 'queue' });
   const more = el('p', { class: 'note' });
   return {
-    node: el('li', {}, name, el('div', {}, holder, left, queue, more)),
+    node: el('li', {}, el('div', {}, name, history), el('div', {}, holder, left, queue, more)),
     update(lock) {
       text(name, keyName(lock.name));
-      text(holder, lock.value ? line(lock.value) : 'Held (no holder value)');
+      history.href = linkTo('locks', { name: lock.name });
+      text(holder, lock.value ? line(lock.value) : 'Held (no holder value; set one with --value)');
       text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`);
       rows(queue, lock.queue, (place) => String(place.lease), placeRow);
       text(more, lock.queueIsLonger ? 'Additional waiters are not shown.' : '');
@@ -106,5 +105,9 @@ function searchForm(prefix) {
     el('label', { for: 'prefix' }, 'Lock name prefix'),
     input,
     el('button', { class: 'main' }, 'Filter'),
+    el('button', { type: 'button', title: 'Enter the full name of a lock, even a free one', onclick: () => {
+      input.focus();
+      location.hash = linkTo('locks', { name: input.value || null });
+    } }, 'Show history'),
   );
 }
