@@ -47,16 +47,20 @@
     {:count (count sorted), :median-ms (nth sorted (quot (count sorted) 2)), :max-ms (peek sorted)}))
 
 (defn checker
-  "The longest time without a success, and for each kind of step of the nemesis how long it took until a write that was sent
-  after it succeeded. Says nothing about validity, but without any success it is unknown."
+  "Returns the longest time without a success, from the start of the first probe to the end of the last. For each kind of
+  nemesis step, returns how long it took until a later write succeeded, and how often later writes were sent but none did.
+  The result is unknown without any success, and otherwise valid."
   [_test history]
-  (let [probes (filter #(and (= :probe (:f %)) (= :ok (:type %))) (history/completions history))
-        times (sort (map :time probes))
-        served (served probes)
+  (let [probes (filter #(= :probe (:f %)) (history/completions history))
+        successes (filter #(= :ok (:type %)) probes)
+        sent (sort (map (comp :time :invoked) probes))
+        last-sent (or (last sent) Long/MIN_VALUE)
+        times (concat (take 1 sent) (sort (map :time successes)) (take-last 1 (sort (map :time probes))))
+        served (served successes)
         waits (for [{:keys [f time done?]} (history/nemesis-ops history)
-                    :let [next-success (.ceilingEntry served time)]
-                    :when (and done? next-success)]
-                [f (millis (- (val next-success) time))])]
-    {:valid? (if (seq probes) true :unknown)
+                    :when (and done? (<= time last-sent))]
+                [f (some-> (.ceilingEntry served time) val (- time) millis)])]
+    {:valid? (if (seq successes) true :unknown)
      :longest-gap-ms (millis (reduce max 0 (map - (rest times) times)))
-     :served-again-after (update-vals (group-by first waits) #(spread (map second %)))}))
+     :served-again-after (update-vals (group-by first (filter second waits)) #(spread (map second %)))
+     :not-served-again (frequencies (map first (remove second waits)))}))

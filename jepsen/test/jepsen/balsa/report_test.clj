@@ -41,6 +41,28 @@
     (is (= {:kill {:count 1, :median-ms 400, :max-ms 400}, :start {:count 1, :median-ms 200, :max-ms 200}}
            served-again-after))))
 
+(defn- continued
+  "Returns the run, followed by these records."
+  [& records]
+  (map-indexed #(assoc %2 :index %1) (concat run records)))
+
+(deftest outages-at-either-end-count
+  (let [result (availability/checker
+                test-map
+                (continued (at 600 {:process :nemesis, :type :info, :fault :kill, :f :kill, :done? true})
+                           (at 60000 {:process 5, :type :invoke, :f :probe})
+                           (at 60500 {:process 5, :type :fail, :f :probe})
+                           (at 61000 {:process :nemesis, :type :info, :fault :kill, :f :start, :done? true})))]
+    (is (= 60000 (:longest-gap-ms result)))
+    (is (= {:kill 1} (:not-served-again result))))
+  (is (= 410 (:longest-gap-ms (availability/checker test-map (drop 2 run))))))
+
+(deftest the-plot-has-a-time-axis-a-key-and-leader-changes
+  (let [plot (perf/svg test-map (continued (at 600 {:process :nemesis, :type :info, :leader-term 1})
+                                           (at 31000 {:process :nemesis, :type :info, :leader-term 2})))]
+    (is (every? #(str/includes? plot (str ">" % "</text>")) ["0 s" "5 s" "30 s" "fault: kill" "new leader seen"]))
+    (is (= 3 (count (re-seq #"stroke-dasharray" plot))) "one in each diagram, and one in the key")))
+
 (deftest a-fault-lasts-from-its-first-step-to-its-last
   (is (= [[:kill 99 300]]
          (map (fn [{:keys [fault start end]}] [fault (quot start 1000000) (quot end 1000000)])
