@@ -52,6 +52,7 @@ metadata:
     app.kubernetes.io/instance: balsa
 ---
 # Bootstrap state, written by the servers. It prevents a server with an empty volume from bootstrapping a second cluster.
+# The pods also use it to take turns when they stop.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -224,12 +225,15 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 900
+            terminationGracePeriodSeconds: 20
           # Liveness does not require a leader: restarts would not help, and could stop the last servers that have the data.
           livenessProbe:
             httpGet: {path: /livez, port: http, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A hung server must not get the pod's long grace period.
+            terminationGracePeriodSeconds: 20
           readinessProbe:
             httpGet: {path: /readyz, port: http, scheme: HTTP}
             periodSeconds: 5

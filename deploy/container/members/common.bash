@@ -35,7 +35,8 @@ wanted() {
   kubernetes GET "/apis/apps/v1/namespaces/$POD_NAMESPACE/statefulsets/$SET/scale" | jq -er '.spec.replicas // 0'
 }
 
-# The record of how the cluster began: founders, their number, and begun, once it has.
+# Prints the pods' shared ConfigMap. Its keys are founders (the initial cluster size), begun (set once the cluster exists) and
+# stopping (the pod whose turn it is to stop, and a random number).
 read_record() { kubernetes GET "/api/v1/namespaces/$POD_NAMESPACE/configmaps/$SET-record"; }
 
 # write_record KEY VALUE [VERSION]: refused if the record is at another version.
@@ -49,6 +50,8 @@ write_record() {
 # balsa_api METHOD URL [CURL-OPTION…]: a request to a server, as the operator where access is limited.
 balsa_api() {
   local options=(-sS --noproxy '*' --max-time 10 -X "$1")
+  # DNS may still have this pod's previous address.
+  options+=(--resolve "$(host "$NUMBER"):$HTTP_PORT:127.0.0.1")
   [[ -z ${BALSA_SERVER_TLS_CA:-} ]] || options+=(--cacert "$BALSA_SERVER_TLS_CA")
   [[ -z ${BALSA_CERT:-} ]] || options+=(--cert "$BALSA_CERT" --key "${BALSA_KEY:-$BALSA_CERT}")
   if [[ -n ${BALSA_SERVER_OPERATOR_TOKEN:-} ]]; then

@@ -1,4 +1,5 @@
 # Bootstrap state, written by the servers. It prevents a server with an empty volume from bootstrapping a second cluster.
+# The pods also use it to take turns when they stop.
 apiVersion: v1
 kind: ConfigMap
 metadata:

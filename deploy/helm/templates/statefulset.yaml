@@ -152,12 +152,15 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 900
+            terminationGracePeriodSeconds: 20
           # Liveness does not require a leader: restarts would not help, and could stop the last servers that have the data.
           livenessProbe:
             {{ include "balsa.probe" (list . "/livez") }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A hung server must not get the pod's long grace period.
+            terminationGracePeriodSeconds: 20
           readinessProbe:
             {{ include "balsa.probe" (list . "/readyz") }}
             periodSeconds: 5
