@@ -114,7 +114,7 @@ record SingleNodeCluster(String id, String raft) {
 
     void printStartInstructions(PrintWriter out, NodeId node, Path dataDirectory) {
         out.println("To add a server, start it with --join on an empty directory, then run 'balsa member add'.");
-        out.println("On every server, replace peers with join, and remove cluster-id. Setting the new id is optional.");
+        out.println("On every server, replace peers with join, and remove cluster-id or set it to the new id.");
         out.println("Created the single-server cluster " + id
                 + ". Start the server with its usual --config, or add its HTTP, etcd and TLS options to this command:");
         out.println("  "
@@ -127,6 +127,8 @@ record SingleNodeCluster(String id, String raft) {
                         dataDirectory.toString(),
                         "--raft",
                         raft,
-                        "--join"));
+                        "--join",
+                        "--cluster-id",
+                        id));
     }
 }

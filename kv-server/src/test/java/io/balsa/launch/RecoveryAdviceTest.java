@@ -47,9 +47,9 @@ final class RecoveryAdviceTest {
                         .doesNotContain("Exception", "ReadWritePaths");
             }
             Files.delete(link);
-            assertThat(balsa(recover).output()).endsWith(" --join\n");
+            assertThat(balsa(recover).output()).contains(" --join --cluster-id ");
             assertThat(node.start(LocalNode.SOLE_VOTER, "--join")).doesNotContain("empty data directory");
-            assertThat(node.balsa("get", "k")).startsWith("kept");
+            assertThat(node.balsa("get", "k", "--output=json")).contains("kept");
         }
     }
 
@@ -70,10 +70,9 @@ final class RecoveryAdviceTest {
             assertThat(balsa("restore", backup, "--check").output()).contains("It has 1 key at revision 4.");
             assertThat(balsa("restore", backup, "--data-dir=" + node.data, "--raft=" + node.raft)
                             .output())
-                    .endsWith(" --join\n")
-                    .doesNotContain("--cluster-id");
+                    .contains(" --join --cluster-id ");
             assertThat(node.start(LocalNode.SOLE_VOTER, "--join")).doesNotContain("empty data directory");
-            assertThat(node.balsa("get", "k")).startsWith("kept");
+            assertThat(node.balsa("get", "k", "--output=json")).contains("kept");
         }
     }
 

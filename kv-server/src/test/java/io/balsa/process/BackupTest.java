@@ -114,6 +114,7 @@ final class BackupTest {
                         "127.0.0.1:" + http,
                         "--raft",
                         "127.0.0.1:" + raft,
+                        "--join",
                         "--cluster-id",
                         clusterId,
                         "--log-map-gb",
