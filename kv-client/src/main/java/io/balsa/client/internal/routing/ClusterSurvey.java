@@ -37,11 +37,14 @@ public final class ClusterSurvey {
 
     private static final Duration QUERY_INTERVAL = Duration.ofMillis(100);
     private static final Duration REQUEST_MAX = Duration.ofMillis(1_500);
-    private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     /** After this time, a survey is assumed to have died of an internal error. */
     private static final long STALLED_NANOS = Duration.ofSeconds(30).toNanos();
 
+    private static final int CANDIDATES_MAX = 8;
+
+    private static final String SEVERAL = "the endpoints lead to several other clusters";
     private static final String BESIDE = "it has seen that cluster beside its own; restart the client to switch";
 
     /** Gateways pass this request like any call. */
@@ -56,9 +59,7 @@ public final class ClusterSurvey {
     /** The reason for each cluster that the client will never follow. */
     private final Map<String, String> excluded = new HashMap<>();
 
-    private long notBeforeNanos;
-    private String doubt = "";
-    private String lastWarning = "";
+    private final Map<String, Candidate> candidates = new HashMap<>();
 
     /** Creates a survey that runs {@code onReplaced} after each switch to another cluster. That must not block. */
     public ClusterSurvey(Endpoints endpoints, HttpTransport transport, Scheduler timer, Runnable onReplaced) {
@@ -66,39 +67,57 @@ public final class ClusterSurvey {
         this.transport = transport;
         this.timer = timer;
         this.onReplaced = onReplaced;
-        this.notBeforeNanos = timer.nanoTime();
     }
 
-    /** Starts a survey in the background if one is due, and returns why the client does not follow that cluster now. */
+    /** Starts a survey in the background, and returns why the client does not follow that cluster now. */
     public synchronized String met(String uuid) {
         String reason = excluded.get(uuid);
         if (reason != null) {
             return reason;
         }
-        if (timer.nanoTime() - notBeforeNanos >= 0) {
-            notBeforeNanos = timer.nanoTime() + STALLED_NANOS;
-            timer.arm(Duration.ZERO, () -> new Round(uuid).start());
+        if (candidates.size() == CANDIDATES_MAX
+                && !candidates.containsKey(uuid)
+                && !candidates.values().removeIf(Candidate::isIdle)) {
+            return SEVERAL;
         }
-        return doubt.isEmpty() ? "it is still checking whether its own cluster was replaced" : doubt;
+        Candidate candidate = candidates.computeIfAbsent(uuid, unused -> new Candidate());
+        candidate.awaitsRound = !candidate.isIdle();
+        if (!candidate.awaitsRound) {
+            candidate.busyUntilNanos = timer.nanoTime() + STALLED_NANOS;
+            timer.arm(Duration.ZERO, new Round(uuid, candidate)::start);
+        }
+        return candidate.doubt;
     }
 
     private synchronized void exclude(String uuid, String reason) {
         excluded.put(uuid, reason);
     }
 
-    /** Ends a survey. Its warning is logged unless the last one had the same {@code subject}. */
-    private synchronized void ended(String reason, String subject, String warning) {
-        notBeforeNanos = timer.nanoTime() + PAUSE_NANOS;
-        doubt = reason;
-        if (!lastWarning.equals(subject + reason)) {
-            lastWarning = subject + reason;
-            Logger.getLogger(BalsaClient.class.getName()).warning(warning);
+    /** Ends the pause after a round. The client may never meet that cluster beside its own again, so no sighting is dropped. */
+    private synchronized void resume(String uuid, Candidate candidate) {
+        candidate.busyUntilNanos = timer.nanoTime();
+        if (candidate.awaitsRound && !uuid.equals(endpoints.cluster().uuid())) {
+            var unused = met(uuid);
+        }
+    }
+
+    /** What is known about another cluster. Guarded by the survey. */
+    private final class Candidate {
+        long busyUntilNanos = timer.nanoTime();
+        /** Whether the client has met the cluster since its last round began. */
+        boolean awaitsRound;
+
+        String doubt = "it is still checking whether its own cluster was replaced";
+
+        boolean isIdle() {
+            return timer.nanoTime() - busyUntilNanos >= 0;
         }
     }
 
     /** Queries every known server repeatedly, to decide about one candidate. */
     private final class Round {
         private final String candidate;
+        private final Candidate state;
         private final Cluster own = endpoints.cluster();
         private final long ownResponses = own.responses();
         private final TimeLimit time = new TimeLimit(EVIDENCE, timer::nanoTime);
@@ -111,8 +130,9 @@ public final class ClusterSurvey {
         private boolean hasOwnLeader;
         private boolean hasThirdCluster;
 
-        Round(String candidate) {
+        Round(String candidate, Candidate state) {
             this.candidate = candidate;
+            this.state = state;
         }
 
         void start() {
@@ -146,7 +166,7 @@ public final class ClusterSurvey {
                 return "a server of its own cluster still responds";
             }
             if (hasThirdCluster) {
-                return "the endpoints lead to several other clusters";
+                return SEVERAL;
             }
             return sightings < (own.hasServed() ? SIGHTINGS_MIN : 1)
                     ? "that cluster has no leader, or does not let this client read /v1/status"
@@ -161,24 +181,46 @@ public final class ClusterSurvey {
             String objection = objection();
             String replaced = "cluster " + own.uuid() + " was replaced: " + describe();
             if (objection != null) {
-                ended(
+                refuse(
                         objection,
-                        candidate,
                         "this client uses only cluster " + own.uuid() + ", and does not follow " + OneLine.of(candidate)
                                 + ", because " + objection + ": " + describe());
             } else if (!endpoints.followsReplacement() && own.hasServed()) {
                 own.declineReplacement(replaced);
-                ended("it is configured not to follow a replacement", candidate, replaced);
-            } else if (!own.isReplaced()) {
-                exclude(own.uuid(), "it has left that cluster; restart the client to return");
-                endpoints.replaceCluster(candidate);
-                ended(
-                        "",
-                        candidate,
+                refuse("it is configured not to follow a replacement", replaced);
+            } else if (follow()) {
+                warn(
                         replaced
                                 + ". This client continues with the new cluster; its leases and locks are lost, and its watches and caches are reset");
                 onReplaced.run();
             }
+            timer.arm(PAUSE, () -> resume(candidate, state));
+        }
+
+        /** Records the reason, and logs the warning if that has changed. */
+        private void refuse(String reason, String warning) {
+            synchronized (ClusterSurvey.this) {
+                if (!own.isReplaced() && !state.doubt.equals(reason)) {
+                    state.doubt = reason;
+                    warn(warning);
+                }
+            }
+        }
+
+        /** Switches to the candidate, unless another round has switched first. */
+        private boolean follow() {
+            synchronized (ClusterSurvey.this) {
+                if (own.isReplaced()) {
+                    return false;
+                }
+                exclude(own.uuid(), "it has left that cluster; restart the client to return");
+                endpoints.replaceCluster(candidate);
+                return true;
+            }
+        }
+
+        private void warn(String warning) {
+            Logger.getLogger(BalsaClient.class.getName()).warning(warning);
         }
 
         /** A request that any cluster may serve. */
