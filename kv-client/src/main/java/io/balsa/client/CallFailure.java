@@ -65,6 +65,6 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybe
     }
 
     private String message(String outcome, String why) {
-        return operation.name() + ": " + outcome + ": " + OneLine.of(why) + Attempts.describe(attempts, why);
+        return operation.name() + ": " + outcome + ": " + OneLine.ofReason(why) + Attempts.describe(attempts, why);
     }
 }

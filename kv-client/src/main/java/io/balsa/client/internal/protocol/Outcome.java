@@ -53,7 +53,7 @@ public sealed interface Outcome {
         Problem problem = Problem.read(reply.body());
         String text = status
                 + (problem.code().isEmpty() ? "" : " " + problem.code())
-                + (problem.detail().isEmpty() ? "" : ": " + OneLine.of(problem.detail()));
+                + (problem.detail().isEmpty() ? "" : ": " + OneLine.ofReason(problem.detail()));
         // A response without a problem document comes from a proxy or another service. If it is a 4xx, the request
         // never reached a Balsa server.
         boolean rejectedByProxy = problem.code().isEmpty() && status >= 400 && status < 500 && status != 408;
@@ -104,7 +104,9 @@ public sealed interface Outcome {
     static String ofWrongServer(HttpTransport.Reply reply) {
         byte[] body = reply.body();
         String excerpt = reply.location().isEmpty()
-                ? new String(body, 0, Math.min(body.length, 4 * CHARS_QUOTED_MAX), StandardCharsets.UTF_8).strip()
+                ? new String(body, 0, Math.min(body.length, 4 * CHARS_QUOTED_MAX), StandardCharsets.UTF_8)
+                        .strip()
+                        .replaceAll("\\s+", " ")
                 : "Location: " + reply.location();
         String quoted = OneLine.of(
                 excerpt.length() > CHARS_QUOTED_MAX ? excerpt.substring(0, CHARS_QUOTED_MAX) + "…" : excerpt);
