@@ -13,6 +13,7 @@ import io.balsa.benchmarks.cluster.StandaloneRedis;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
 import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.driver.JarClient;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Report;
@@ -52,6 +53,7 @@ public final class Compare implements Callable<Integer> {
             defaultValue = "balsa,etcd,zookeeper,kafka,redis,mongodb",
             description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
                     + " plain HTTP/1.1; balsa-other: see --other-balsa-jar; balsa-history: with history on;"
+                    + " balsa-release: like balsa-other, with that jar's client; balsa-plain: without write sessions;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
                     + " the kubernetes workloads;"
                     + " zookeeper-delay-N: with a flushDelay of N ms;"
@@ -448,12 +450,15 @@ public final class Compare implements Callable<Integer> {
             case "balsa-other-etcd-light" ->
                 new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT);
+            case "balsa-release" -> new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar, false));
+            case "balsa-plain" ->
+                new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), new JarClient(balsaJar, true));
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
-            case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true);
+            case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true, null);
             case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD);
             case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC);
-            case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true);
+            case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true, null);
             case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER_ASYNC);
             case "kafka" -> new MeasuredSystem(name, new KafkaServers(kafkaJars, java), DriverKind.KAFKA_ADMIN);
             case "redis" -> new MeasuredSystem(name, new RedisServers(), DriverKind.JEDIS);

@@ -73,7 +73,7 @@ final class FailOvers {
             Route route = Route.throughFailures(cluster.addresses(), sessionMillis, (int) ATTEMPT_TIMEOUT.toMillis());
             Values values =
                     new Values(Math.max(settings.valueBytes(), roundName(times).length()));
-            Driver driver = new ThrottledDriver(system.driver().open(route, CLIENTS, values), PAUSE_MILLIS);
+            Driver driver = new ThrottledDriver(system.open(route, CLIENTS, values), PAUSE_MILLIS);
             try (Ledger ledger = new Ledger(driver, CLIENTS);
                     PlainCallers plain =
                             countsFailedCalls ? new PlainCallers(system, cluster, settings, CLIENTS) : null) {

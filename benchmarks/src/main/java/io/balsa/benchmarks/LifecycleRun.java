@@ -180,10 +180,9 @@ final class LifecycleRun {
     }
 
     private Driver openDriver() throws IOException, InterruptedException {
-        return system.driver()
-                .open(
-                        DriverKind.Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
-                        load.clients(),
-                        new Values(load.workload().valueBytesOr(settings.valueBytes())));
+        return system.open(
+                DriverKind.Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
+                load.clients(),
+                new Values(load.workload().valueBytesOr(settings.valueBytes())));
     }
 }

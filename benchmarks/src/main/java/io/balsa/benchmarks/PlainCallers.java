@@ -29,7 +29,7 @@ final class PlainCallers implements AutoCloseable {
     PlainCallers(MeasuredSystem system, Cluster cluster, Settings settings, int otherClients)
             throws IOException, InterruptedException {
         Route route = Route.throughFailures(cluster.addresses(), SESSION_TIMEOUT_MILLIS, DEADLINE_MILLIS);
-        Driver driver = system.driver().open(route, CALLERS, new Values(settings.valueBytes()));
+        Driver driver = system.open(route, CALLERS, new Values(settings.valueBytes()));
         ledger = new Ledger(new ThrottledDriver(driver, PAUSE_MILLIS), otherClients, CALLERS);
         Load load =
                 new Load(Workload.named("put"), CALLERS, settings.keys(), Duration.ZERO, settings.measured(), CALL_MAX);

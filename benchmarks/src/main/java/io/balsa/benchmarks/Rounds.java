@@ -163,7 +163,7 @@ final class Rounds {
     /** Writes the keys from {@code from} up to, but excluding, {@code end}. */
     void preload(MeasuredSystem system, Cluster cluster, long from, long end) throws IOException, InterruptedException {
         Route route = Route.toLeader(cluster.addresses(), cluster.awaitLeader());
-        try (Driver driver = system.driver().open(route, PRELOAD_CLIENTS, new Values(settings.valueBytes()))) {
+        try (Driver driver = system.open(route, PRELOAD_CLIENTS, new Values(settings.valueBytes()))) {
             Preload.run(driver, Kind.PUT, PRELOAD_CLIENTS, from, end, PRELOAD_SECONDS_MAX);
         }
     }
@@ -208,7 +208,7 @@ final class Rounds {
             Route route = workload.servedByAny()
                     ? Route.toAll(cluster.addresses())
                     : Route.toLeader(cluster.addresses(), cluster.awaitLeader());
-            try (Driver driver = system.driver().open(route, clients, new Values(valueBytes))) {
+            try (Driver driver = system.open(route, clients, new Values(valueBytes))) {
                 if (!workload.kinds().stream().allMatch(driver::supports)) {
                     results.note(system.name() + " does not support the workload " + workload.name());
                     return false;

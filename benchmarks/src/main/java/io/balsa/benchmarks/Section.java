@@ -17,8 +17,9 @@ enum Section {
             """
             Values have 256 bytes, and each system is used through its Java client. Balsa's client batches concurrent calls.
             Gets are linearizable, except ZooKeeper's `sync` and read. "Delay" is ZooKeeper's `flushDelay` in milliseconds,
-            which trades one caller's latency for larger batches.""",
-            Section.JAVA_CLIENTS + " --workloads put,get --clients 256,16,1 --settle 50 --seconds 2 --rounds 3",
+            which trades one caller's latency for larger batches. etcd always keeps a history, and Balsa only where stated.""",
+            Section.JAVA_CLIENTS
+                    + ",balsa-history --workloads put,get --clients 256,16,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",
             "puts.svg"),
     CLOUD_DISKS(

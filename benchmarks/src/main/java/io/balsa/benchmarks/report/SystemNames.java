@@ -12,6 +12,7 @@ final class SystemNames {
         }
         return switch (system) {
             case "balsa" -> "Balsa";
+            case "balsa-history" -> "Balsa, history";
             case "balsa-etcd-light" -> "Balsa, gRPC";
             case "etcd-light" -> "etcd, gRPC";
             case "balsa-wrk" -> "Balsa, HTTP";
