@@ -161,7 +161,8 @@ final class RoundsTest {
         long end = System.nanoTime();
         assertThat(results.runs().stream().map(run -> run.workload() + " " + run.system() + run.round()))
                 .containsExactly("put a1", "put b1", "put b2", "put a2", "get a1", "get b1", "get b2", "get a2");
-        assertThat(results.runs()).allMatch(run -> run.result().done() > 0);
+        assertThat(results.runs()).allMatch(run -> run.result().failures().isEmpty());
+        assertThat(firstNanos).containsKeys("POST", "GET");
         assertThat(results.coldStarts()).isEmpty();
         Duration loads = WARM_UP.plus(MEASURED).multipliedBy(8);
         assertThat(Duration.ofNanos(end - begin)).isGreaterThanOrEqualTo(loads.plus(SETTLE.multipliedBy(2)));

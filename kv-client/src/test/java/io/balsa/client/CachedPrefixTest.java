@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,11 +110,15 @@ final class CachedPrefixTest {
 
     @Test
     void openingFailsAtTheDeadlineWithTheCauseWhenNoServerIsReachable() throws Exception {
-        BalsaClient client = opened(BalsaClient.connect(FakeServer.refusedUrl()));
-        var failure = catchThrowableOfType(
-                NotAppliedException.class, () -> client.cached("a", CallOption.deadline(Duration.ofMillis(300))));
+        ManualClock clock = new ManualClock();
+        BalsaClient client =
+                opened(clock.client(FakeServer.refusedUrl()).discovery(false).build());
+        var opening = client.cachedAsync("a", CallOption.deadline(LONG));
+        clock.awaitBackoff();
+        clock.advance(LONG);
+        var failure = BatchFixture.failure(NotAppliedException.class, opening);
         assertThat(failure.code()).isEqualTo("deadline");
-        assertThat(failure).hasMessageContaining("within 300 ms").hasMessageContaining("connection refused");
+        assertThat(failure).hasMessageContaining("within 20000 ms").hasMessageContaining("connection refused");
     }
 
     @Test

@@ -35,8 +35,7 @@ import org.junit.jupiter.api.Timeout;
 final class DeadlineTest {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration SECOND = Duration.ofSeconds(1);
-    /** How late a call may end in real time on a busy machine. */
-    private static final Duration LATE_MAX = Duration.ofSeconds(2);
+    private static final Duration LONG = Duration.ofSeconds(20);
 
     private final ManualClock clock = new ManualClock();
 
@@ -135,18 +134,21 @@ final class DeadlineTest {
     void callFailsAtTheDeadlineAndNamesEveryUnreachableEndpoint() throws Exception {
         String one = FakeServer.refusedUrl();
         String two = FakeServer.refusedUrl();
-        try (BalsaClient client = PlainClients.builder()
-                .endpoints(List.of(one, two))
-                .deadline(SECOND)
-                .build()) {
-            long begin = System.nanoTime();
-            assertThatThrownBy(() -> client.put("k", "v"))
-                    .isInstanceOf(NotAppliedException.class)
-                    .hasMessageContaining(one)
-                    .hasMessageContaining(two)
-                    .hasMessageContaining("connection refused");
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isBetween(SECOND, SECOND.plus(LATE_MAX));
-            assertThatThrownBy(() -> client.get("k")).isInstanceOf(NotAppliedException.class);
+        try (BalsaClient client = clock.client(one, two).deadline(LONG).discovery(false).build()) {
+            var read = client.getAsync("k");
+            clock.awaitBackoff();
+            assertEndsAfter(LONG, read);
+            var write = client.putAsync("k", "v");
+            Await.until(() -> {
+                if (ClientInternals.requestsInFlight(client) == 0) {
+                    clock.advance(ManualClock.BACKOFF_MAX);
+                }
+                return write.isDone();
+            });
+            for (CompletableFuture<?> call : List.of(read, write)) {
+                assertThat(BatchFixture.failure(NotAppliedException.class, call))
+                        .hasMessageContainingAll(one, two, "connection refused");
+            }
         }
     }
 

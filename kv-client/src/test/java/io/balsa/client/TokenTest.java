@@ -82,13 +82,15 @@ final class TokenTest {
                     : Response.written(57);
         });
         FakeServer follower = server(request -> Response.redirect(leader.url() + request.target()));
-        BalsaClient client = open(to(follower).token(OLD));
+        ManualClock clock = new ManualClock();
+        BalsaClient client = open(to(follower).token(OLD).callClock(clock));
         client.put("k", "v");
         RecordingListener heard = new RecordingListener();
         Watch watch = client.watch(Watched.key("k"), heard);
         heard.expect("progress 57");
         watch.close();
         client.lease(Duration.ofSeconds(1));
+        clock.advance(Duration.ofMillis(400));
         Await.until(() ->
                 leader.requests().stream().anyMatch(request -> request.target().contains("keepalive")));
         assertThat(leader.requests())

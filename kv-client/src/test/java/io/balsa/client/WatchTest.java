@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,15 +130,15 @@ final class WatchTest {
             }
             out.hang();
         });
-        try (ServerSocket hole = FakeServer.blackHole()) {
-            BalsaClient client = opened(BalsaClient.builder()
-                    .endpoints(silent.url(), FakeServer.url(hole))
-                    .watchIdleTimeout(Duration.ofMillis(300))
-                    .build());
-            client.watch(Watched.prefix("a").from(12), heard);
-            Await.until(() -> silent.requests().size() >= 3);
-        }
-        assertThat(heard.all()).startsWith("progress 57").doesNotHaveDuplicates();
+        ManualClock clock = new ManualClock();
+        opened(clock.client(silent.url()).discovery(false).build())
+                .watch(Watched.prefix("a").from(12), heard);
+        heard.expect("progress 57");
+        Await.until(() -> {
+            clock.advance(Duration.ofMillis(250));
+            return silent.requests().size() >= 3;
+        });
+        assertThat(heard.all()).doesNotHaveDuplicates();
         assertThat(silent.requests()).startsWith("/v1/watch?prefix=a&from=12", "/v1/watch?prefix=a&from=58");
     }
 

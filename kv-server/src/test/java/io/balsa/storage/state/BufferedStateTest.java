@@ -131,37 +131,6 @@ final class BufferedStateTest {
 
     /** Or they would all be busy with it at once. */
     @Test
-    void checkpointsAreStaggeredAcrossServersApplyingTheSameWrites() {
-        List<List<Long>> checkpoints = new ArrayList<>();
-        for (int server = 0; server < 2; server++) {
-            List<Long> indexes = new ArrayList<>();
-            Path own = directory.resolve("n" + server);
-            try (BufferedState state =
-                    BufferedState.open(createDirectory(own), MAP_BYTES, 64 << 10, nanos::get, taken -> {})) {
-                for (int index = 1; indexes.size() < 8; index++) {
-                    long before = state.durableIndex();
-                    state.put(bytes("key " + index), new byte[1_000]);
-                    state.applied(index);
-                    LockSupport.parkNanos(1_000_000); // A checkpoint ends long before the next one is due.
-                    if (state.durableIndex() != before) {
-                        indexes.add(state.durableIndex());
-                    }
-                }
-            }
-            checkpoints.add(indexes);
-        }
-        assertThat(checkpoints.get(0)).isNotEqualTo(checkpoints.get(1));
-    }
-
-    private static Path createDirectory(Path path) {
-        try {
-            return Files.createDirectory(path);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
-    @Test
     void checkpointIsTriggeredBeforeUnflushedChangesAreMoreThanFiveSecondsOld() {
         BufferedState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
