@@ -354,9 +354,7 @@
             <runOrder>alphabetical</runOrder>
             <!-- Prints the result of each class. Its output is in target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <!-- These classes come straight from a compiler. Failsafe's JVMs verify the shaded and rewritten ones. -->
-            <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m
-              -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
+            <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <forkedProcessTimeoutInSeconds>${balsa.jvmTimeoutSeconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${balsa.testTimeout}</junit.jupiter.execution.timeout.default>

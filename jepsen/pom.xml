@@ -77,8 +77,6 @@
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-XX:MetaspaceSize=256m</argument>
-                <argument>-XX:+UnlockDiagnosticVMOptions</argument>
-                <argument>-XX:-BytecodeVerificationRemote</argument>
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>clojure.main</argument>

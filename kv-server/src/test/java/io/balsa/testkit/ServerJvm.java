@@ -24,8 +24,6 @@ public final class ServerJvm {
                 "-Xmx256m",
                 "-Xmn16m",
                 "-XX:+UseSerialGC",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
                 // These JVMs live for seconds, so most compilation would not pay off.
                 "-XX:TieredStopAtLevel=1",
                 "-XX:CompileThresholdScaling=4",
