@@ -107,8 +107,9 @@
     <balsa.testTimeout>5m</balsa.testTimeout>
     <!-- Maven kills a JVM after this time. That also ends dynamic tests, the Clojure tests and tests that ignore interrupts. -->
     <balsa.jvmTimeoutSeconds>2400</balsa.jvmTimeoutSeconds>
-    <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
-    <balsa.tags>none() | (randomized &amp; !slow)</balsa.tags>
+    <!-- The JUnit tags of the tier; see the profiles "extended", "full" and "slow". -->
+    <balsa.tags>none() | (randomized &amp; !slow &amp; !extended)</balsa.tags>
+    <balsa.clojureTests>default</balsa.clojureTests>
     <!-- Whether randomized tests use their larger input counts. -->
     <balsa.thorough>false</balsa.thorough>
     <balsa.skipSlowTests>true</balsa.skipSlowTests>
@@ -661,10 +662,19 @@
       </dependencies>
     </profile>
     <!-- All tests, except those tagged "on-demand", which run only if -Dtest names them. -->
+    <!-- Only the exhaustive variants of the default tests. CI runs them for every change. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <balsa.tags>extended &amp; !slow &amp; !on-demand</balsa.tags>
+        <balsa.clojureTests>extended</balsa.clojureTests>
+      </properties>
+    </profile>
     <profile>
       <id>full</id>
       <properties>
         <balsa.tags>!simulation &amp; !on-demand</balsa.tags>
+        <balsa.clojureTests>full</balsa.clojureTests>
         <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
         <balsa.manyForks>3</balsa.manyForks>
@@ -673,7 +683,7 @@
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
       </properties>
     </profile>
-    <!-- Only the tests that "full" adds to the default. -->
+    <!-- Only the tests that "full" adds to the default and to "extended". -->
     <profile>
       <id>slow</id>
       <properties>

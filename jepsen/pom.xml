@@ -82,6 +82,7 @@
                 <argument>clojure.main</argument>
                 <argument>-m</argument>
                 <argument>jepsen.balsa.all-tests</argument>
+                <argument>${balsa.clojureTests}</argument>
               </arguments>
             </configuration>
           </execution>

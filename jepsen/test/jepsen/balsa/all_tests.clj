@@ -1,48 +1,26 @@
 (ns jepsen.balsa.all-tests
-  "Runs every test namespace; what `mvn test` calls."
-  (:require [clojure.test :as test]
-            [jepsen.balsa.balancer-test]
-            [jepsen.balsa.bank-test]
-            [jepsen.balsa.cache-test]
-            [jepsen.balsa.changes-test]
-            [jepsen.balsa.checker-test]
-            [jepsen.balsa.client-faults-test]
-            [jepsen.balsa.client-lock-test]
-            [jepsen.balsa.controls-test]
-            [jepsen.balsa.counterexample-test]
-            [jepsen.balsa.crashes-test]
-            [jepsen.balsa.etcd-test]
-            [jepsen.balsa.evidence-test]
-            [jepsen.balsa.expiry-test]
-            [jepsen.balsa.health-test]
-            [jepsen.balsa.idempotency-test]
-            [jepsen.balsa.jetcd-test]
-            [jepsen.balsa.kv-test]
-            [jepsen.balsa.linearizable-random-test]
-            [jepsen.balsa.linearizable-test]
-            [jepsen.balsa.lists-random-test]
-            [jepsen.balsa.lists-test]
-            [jepsen.balsa.lock-test]
-            [jepsen.balsa.long-fork-test]
-            [jepsen.balsa.nemesis-test]
-            [jepsen.balsa.net-test]
-            [jepsen.balsa.past-test]
-            [jepsen.balsa.program-test]
-            [jepsen.balsa.progress-test]
-            [jepsen.balsa.queue-test]
-            [jepsen.balsa.read-write-lock-test]
-            [jepsen.balsa.report-test]
-            [jepsen.balsa.revisions-test]
-            [jepsen.balsa.semaphore-test]
-            [jepsen.balsa.set-test]
-            [jepsen.balsa.spans-test]
-            [jepsen.balsa.stale-test]
-            [jepsen.balsa.tidy-test]
-            [jepsen.balsa.watch-test]))
+  "Runs the test namespaces of one tier for Maven."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as string]
+            [clojure.test :as test]))
+
+(def ^:private default-tier
+  "The tests of the central checkers. Loading all other namespaces takes several times as long."
+  '#{jepsen.balsa.bank-test jepsen.balsa.linearizable-test jepsen.balsa.lock-test})
+
+(defn- test-namespaces []
+  (for [file (sort (.list (.getParentFile (io/file (io/resource "jepsen/balsa/all_tests.clj")))))
+        :when (string/ends-with? file "_test.clj")]
+    (symbol (str "jepsen.balsa." (-> file (string/replace ".clj" "") (string/replace "_" "-"))))))
 
 (defn -main
-  "Ends with 1 unless every test passed."
-  []
-  (let [{:keys [test fail error]} (test/run-all-tests #"jepsen\.balsa\..*-test")]
+  "Runs the tier default, extended or full. Exits with 1 unless every test passed."
+  [tier]
+  (let [selected (case tier
+                   "default" (sort default-tier)
+                   "extended" (remove default-tier (test-namespaces))
+                   "full" (test-namespaces))
+        _ (apply require selected)
+        {:keys [test fail error]} (apply test/run-tests selected)]
     (shutdown-agents)
     (System/exit (if (and (pos? test) (zero? (+ fail error))) 0 1))))

@@ -19,10 +19,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the build does to class files, {@code src/build/StartUpClasses.java}, must not change what they do. */
+@Tag("extended")
 class StartUpClassesTest {
     /** Strings joined in every way that the language has. */
     private static final String JOINS = """

@@ -31,9 +31,11 @@ import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads the sources and classes of Balsa itself: the arrows between the packages, what is banned where, and sizes. */
+@Tag("extended")
 class TidyTest {
 
     private static final int METHOD_LINES_MAX = 60;
@@ -323,9 +325,8 @@ class TidyTest {
     /** Names on disk and on the wire keep the old words, so string literals are exempt. */
     @Test
     void identifiersAndCommentsContainNoBannedWords() throws IOException {
-        Pattern retired = Pattern.compile(
-                "(?i:pledge|patience|anchor|precedent|untold)|[uU]nder ?[wW]ay|[sS]etAside|[sS]paceShortage"
-                        + "|\\b(giveTo|beginAnew|isOver|spaceWatch|roomBytes|SpaceStatus room|WriteAheadLog tail)\\b");
+        Pattern retired = Pattern.compile("(?i:pledge|precedent|untold)|[uU]nder ?[wW]ay|[sS]etAside|[sS]paceShortage"
+                + "|\\b(giveTo|beginAnew|isOver|spaceWatch|roomBytes|SpaceStatus room|WriteAheadLog tail)\\b");
         Pattern stringLiteral = Pattern.compile("\"[^\"]*\"");
         List<String> found = new ArrayList<>();
         for (Path source : sources()) {

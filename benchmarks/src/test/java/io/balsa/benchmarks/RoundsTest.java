@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Of a system that answers everything at once. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 final class RoundsTest {
     private static final Duration SETTLE = Duration.ofMillis(1_500);
     private static final Duration WARM_UP = Duration.ofMillis(100);

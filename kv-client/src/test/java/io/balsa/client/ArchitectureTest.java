@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The internal packages depend on each other in one direction, and the public API exposes none of them. */
+@Tag("extended")
 final class ArchitectureTest {
     private static final Path SOURCES = Path.of("src/main/java/io/balsa/client");
     private static final Pattern IMPORT =

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -134,7 +135,8 @@ final class DeadlineTest {
     void callFailsAtTheDeadlineAndNamesEveryUnreachableEndpoint() throws Exception {
         String one = FakeServer.refusedUrl();
         String two = FakeServer.refusedUrl();
-        try (BalsaClient client = clock.client(one, two).deadline(LONG).discovery(false).build()) {
+        try (BalsaClient client =
+                clock.client(one, two).deadline(LONG).discovery(false).build()) {
             var read = client.getAsync("k");
             clock.awaitBackoff();
             assertEndsAfter(LONG, read);
@@ -153,6 +155,7 @@ final class DeadlineTest {
     }
 
     @Test
+    @Tag("extended")
     void readFailsOverFromAnUnresponsiveServer() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
                 FakeServer alive = new FakeServer(request -> Response.found("k", "v", 57))) {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void caWithTheSameNameButAnotherKeyFailsEveryKindOfCall(@TempDir Path other) throws Exception {
         Duration wait = Duration.ofSeconds(20);
         try (FakeServer server = new FakeServer(TlsTest::found, tls("server"));
@@ -194,6 +196,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void candidateReportsAFailedHandshakeUntilItsContextIsReplaced() throws Exception {
         AtomicReference<SSLContext> context = new AtomicReference<>(SSLContext.getDefault());
         try (FakeServer server = new FakeServer(new FakeLocks(), tls("server"));
@@ -259,6 +262,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void httpsOnlyClientSendsNothingToAPlainHttpAddress() throws Exception {
         try (FakeServer plain = new FakeServer(request -> Response.written(57));
                 FakeServer secure =
@@ -299,6 +303,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void connectTimeoutCoversTheTlsHandshake() throws Exception {
         try (ServerSocket silent = FakeServer.blackHole();
                 BalsaClient client = client("https://127.0.0.1:" + silent.getLocalPort())
@@ -310,6 +315,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void changedTrustFileIsReloaded() throws Exception {
         Path trusted = directory.resolve("trusted.pem");
         Files.copy(certificates.pem("stranger"), trusted);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -75,6 +76,7 @@ class ClientLimitsTest {
     }
 
     @Test
+    @Tag("extended")
     void bandwidthLimitCountsRequestAndResponseBytes() throws IOException {
         try (TestServer server = server(10, 0, 10_000);
                 RawConnection greedy = new RawConnection(server.port);

@@ -21,6 +21,7 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections that write are served on the event loop of Raft's turns, and no others. */
@@ -249,6 +250,7 @@ class ConnectionMigrationTest {
 
     /** More than the kernel takes at once: the rest goes when the client has read. */
     @Test
+    @Tag("extended")
     void slowReaderReceivesAllOfItsResponses() throws IOException {
         String value = "v".repeat(1_000_000);
         try (RawConnection wire = wire()) {
@@ -268,6 +270,7 @@ class ConnectionMigrationTest {
     }
 
     @Test
+    @Tag("extended")
     void closedConnectionsDoNotLeakMemory() throws Exception {
         long before = connectionsInMemory();
         for (int i = 0; i < 100; i++) {

@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** That the OpenAPI document promises nothing that is never given. */
+@Tag("extended")
 class DocumentedResponsesTest {
     @RegisterExtension
     private static final TestServer server = new TestServer();

@@ -16,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -314,6 +315,7 @@ class MalformedHttpTest {
     }
 
     @Test
+    @Tag("extended")
     void idleTimeoutDoesNotCloseAConnectionAwaitingItsResponse() throws Exception {
         server.node.hold();
         try (RawConnection wire = wire()) {

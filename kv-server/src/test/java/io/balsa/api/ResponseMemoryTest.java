@@ -87,6 +87,7 @@ final class ResponseMemoryTest {
     }
 
     @Test
+    @Tag("extended")
     void largeResponsesAreRejectedWhileStalledClientsExhaustResponseMemory() throws IOException {
         for (String key : List.of("a", "b", "c")) {
             server.put("/v1/kv/" + key, ZEROS);
@@ -111,6 +112,7 @@ final class ResponseMemoryTest {
     }
 
     @Test
+    @Tag("extended")
     void smallUnsentResponsesCountTowardsMemoryUsage() throws IOException {
         server.put("/v1/kv/small", "v".repeat(30_000));
         stall("/v1/kv/small");

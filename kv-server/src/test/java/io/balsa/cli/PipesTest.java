@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ final class PipesTest {
     }
 
     @Test
+    @Tag("extended")
     void streamedBackupIsCheckedExportedAndRestoredFromStandardInput() throws Exception {
         run(0, "backup", "-");
         byte[] backup = out.toByteArray();

@@ -41,6 +41,7 @@ final class ReleasedDataTest {
     }
 
     @Test
+    @Tag("extended")
     void backupFromTheNewestReleaseIsRestored() throws Exception {
         backupFromAnEarlierReleaseIsRestored(Releases.NEWEST);
     }

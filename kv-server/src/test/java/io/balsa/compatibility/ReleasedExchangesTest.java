@@ -41,6 +41,7 @@ final class ReleasedExchangesTest {
     Path work;
 
     @Test
+    @Tag("extended")
     void recordedRequestsOfTheNewestReleaseGetCompatibleResponses() throws Exception {
         recordedRequestsOfEachReleaseGetCompatibleResponses(Releases.NEWEST);
     }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dbalsa.damage=REGEX} selects the cases by name, and {@code -Dbalsa.damage.minutes=N} starts none after that time.
  * Their order follows from {@code -Dbalsa.seed}.
  */
+@Tag("extended")
 final class DamagedDirectoryTest {
     private static final String FEW = String.join(
             "|",

@@ -35,10 +35,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where the etcd port meets permissions, quota, memory limits, native leases and restore. Each test has a server of its own. */
+@Tag("extended")
 final class EtcdWithOtherFeaturesTest {
     private static final String MEBIBYTE = "x".repeat(1 << 20);
 

@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -172,6 +173,7 @@ final class NativeInteropTest {
     }
 
     @Test
+    @Tag("extended")
     void etcdValuesAboveTheNativeLimitAreReadableButRejectedByImportAndRollback(@TempDir Path directory)
             throws IOException {
         Key key = Key.of("large/z");

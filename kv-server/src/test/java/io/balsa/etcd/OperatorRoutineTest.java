@@ -81,6 +81,7 @@ final class OperatorRoutineTest {
     }
 
     @Test
+    @Tag("extended")
     void snapshotRpcReturnsAnUpToDateBackupRestorableWithTheShortRevisionsOption(@TempDir Path directory)
             throws Exception {
         long written = client.call(Methods.PUT, put("last", "write").build())

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -42,6 +43,7 @@ final class RecoverCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"log/tail", "log/data.mdb", "state/data.mdb"})
+    @Tag("extended")
     void unreadableFileIsListedAsDamageAndTheOthersAreRecovered(String file) throws Exception {
         writeKey();
         makeUnreadable(node.data.resolve(file));

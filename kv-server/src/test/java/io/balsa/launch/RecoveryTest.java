@@ -216,6 +216,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void backupWithALongKeyHasFormat3AndItsRestoreRequiresCommandVersion7() throws Exception {
         String path = "/v1/kv/" + "k".repeat(4_096);
         Path backup = directory.resolve("backup");
@@ -236,6 +237,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void historyIsClearedByRestoreAndByRecovery() throws Exception {
         Path plain = backupOfLostCluster();
         assertThat(Files.readString(plain, StandardCharsets.ISO_8859_1)).contains("\"format\":1");
@@ -281,6 +283,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void clusterRecoveredFromALaggingServerRejectsOldLockHoldersAndReplicatesToNewMembers() throws Exception {
         LocalNode leader = n1.start("n1");
         LocalNode survivor = n2.start("n2", "--join");
@@ -353,6 +356,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void restoreIntoAnExistingDirectoryWorksAndCanBeRerunAfterAnInterruption() throws Exception {
         Path backup = backupOfLostCluster();
         Path volume = directory.resolve("volume");

@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Histories of clients that use one atomic store at once, drawn at random: accepted as they are, and rejected with one
  * fault planted in the store.
  */
+@Tag("extended")
 class LinearizabilityCheckerRandomTest {
     private enum Fault {
         NONE,

@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup under load, and the cluster that is made of it. */
 @Timeout(300)
+@Tag("extended")
 final class BackupTest {
     private static final int KEYS = 2_000;
     /** More revisions than the old cluster can have had. */

@@ -138,6 +138,7 @@ final class BalancerTest {
     }
 
     @Test
+    @Tag("extended")
     void writesLocksAndAdminCommandsWorkThroughAPortForwardToAFollower() throws Exception {
         startThree(blackHole.getLocalPort());
         String other = forwardToFollower().get(1);

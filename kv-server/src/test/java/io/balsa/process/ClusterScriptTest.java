@@ -130,6 +130,7 @@ final class ClusterScriptTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("extended")
     void aServerRunsUntilItsLastThreadHasExited() throws Exception {
         String python = "/usr/bin/python3";
         assumeTrue(Files.isExecutable(Path.of(python)), "needs python3");
@@ -207,6 +208,7 @@ final class ClusterScriptTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000})
+    @Tag("extended")
     void portInUseIsNamedInTheError(int offset) throws Exception {
         try (ServerSocket taken = listen(basePort + offset)) {
             says(
@@ -222,6 +224,7 @@ final class ClusterScriptTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/net/tcp")
+    @Tag("extended")
     void portWithAFullAcceptBacklogIsDetectedAsInUse() throws Exception {
         List<Socket> waiting = new ArrayList<>();
         try (ServerSocket taken = listen(basePort)) {
@@ -258,6 +261,7 @@ final class ClusterScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "x", "64527", "99999", "08081", "", "70000000000000000000"})
+    @Tag("extended")
     void invalidBasePortIsRejectedWithTheValidRange(String port) throws Exception {
         says(
                 USAGE,
@@ -304,6 +308,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("extended")
     void serverStartupFailurePrintsTheServerIdAndItsLogPath() throws Exception {
         says(
                 FAILED,
@@ -328,6 +333,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("extended")
     void buildPrintsItsStagesAndDefersCreatingClassDataSharingArchives() throws Exception {
         Map<String, String> maven = fakeMaven("mv built.jar kv-server/target/kv-server.jar");
         says(0, "leader: n1", cluster(maven, "up", "--nodes", "1", "--base-port", Integer.toString(basePort)));
@@ -343,6 +349,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("extended")
     void aFailedBuildShowsMavensOutputWithoutEscapeCodes() throws Exception {
         says(BUILD, "the build failed", cluster(fakeMaven("exit 1"), "up"));
         assertThat(err).contains("[INFO] -B -Dquick -pl kv-server -am package").doesNotContain("\033");

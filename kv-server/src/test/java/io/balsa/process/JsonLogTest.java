@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code balsa server --log-format json}. */
 @Timeout(300)
+@Tag("extended")
 final class JsonLogTest {
     @Test
     void standardOutputHasOnlyJsonLogLinesAndOmitsTheOperatorToken(@TempDir Path directory) throws Exception {

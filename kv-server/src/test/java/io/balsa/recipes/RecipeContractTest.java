@@ -125,6 +125,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void closingTheClientAbortsWaitsAndLeavesNoWaiterOnTheServer(Recipe recipe) {
         Caller caller = waiting(recipe);
         Thread.currentThread().interrupt(); // As in the shutdown of an executor.
@@ -168,6 +169,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void threadInterruptAbortsAWaitAndLeavesNoWaiterOnTheServer(Recipe recipe) {
         Caller caller = waiting(recipe);
         caller.interrupt();
@@ -181,6 +183,7 @@ final class RecipeContractTest {
     /** The interrupt arrives during the first request of one caller, the second of the next, and so on. */
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "SEMAPHORE", "READ_LOCK", "WRITE_LOCK", "BARRIER", "LEASE"})
+    @Tag("extended")
     void threadInterruptDuringAnyRequestLeavesNoWaiterOnTheServer(Recipe recipe) {
         AtomicInteger countdown = new AtomicInteger();
         client.close();
@@ -304,6 +307,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void recipesDoNotInterfereWhenOneNameIsAPathPrefixOfAnother(Recipe recipe) {
         Caller outer = waiting(recipe);
         Caller finished = caller(recipe, outer.name + "/party").start(client, FOREVER, Caller.LONG_TTL);

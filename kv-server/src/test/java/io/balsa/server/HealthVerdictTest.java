@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code status}, {@code member list}, {@code doctor} and {@code /v1/cluster} agree about real servers. */
 @Timeout(600)
+@Tag("extended")
 class HealthVerdictTest {
     private static final List<String> COMMANDS = List.of("status", "member list", "doctor");
     private static final ObjectMapper JSON = new ObjectMapper();

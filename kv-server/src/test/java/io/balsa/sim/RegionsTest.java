@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.node.Consistency;
 import io.balsa.node.Timeouts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What docs/operating/requirements.md says of distance follows from the round trips, and from nothing else. */
+@Tag("extended")
 final class RegionsTest {
     private static final int FRANKFURT = 0;
     private static final int DUBLIN = 1;

@@ -15,6 +15,12 @@ class SimulationTest {
     private static final int TRACED_LINES = 60;
 
     @Test
+    void firstSeedsKeepTheInvariantsHealAndAreLinearizable() throws InterruptedException {
+        assertThat(run(1, 4)).containsKeys("write", "read", "LEADER_CHANGED");
+    }
+
+    @Test
+    @Tag("extended")
     void everySeedKeepsTheInvariantsHealsAndIsLinearizable() throws InterruptedException {
         assertThat(run(1, FAST_SEEDS))
                 .containsKeys(
@@ -51,44 +57,52 @@ class SimulationTest {
 
     /** These events occur about once in 50 seeds, so the range above would cover them only by chance. */
     @Test
+    @Tag("extended")
     void userWithAPasswordIsAllowedAndDenied() {
         assertThat(FrozenRuns.run(12_194).counts())
                 .containsKeys("user with a password allowed", "user with a password denied");
     }
 
     @Test
+    @Tag("extended")
     void oneCommandWithALongKeyMayExceedTheLimitOnUnappliedBytes() {
         assertThat(FrozenRuns.run(128_000_016).counts()).containsKeys("write", "read");
     }
 
     @Test
+    @Tag("extended")
     void operatorResolvesADivergenceThatWasReportedBeforeTheFaultsEnded() {
         assertThat(FrozenRuns.run(128_001_436).counts()).containsKeys("divergence detected", "write", "read");
     }
 
     @Test
+    @Tag("extended")
     void simulationPassesWhenASlowVoterDelaysAMemberRemoval() {
         assertThat(FrozenRuns.run(122_602_301).counts()).containsKeys("write", "read");
     }
 
     @Test
+    @Tag("extended")
     void lastCallsCompleteBehindALongReplicationBacklog() {
         assertThat(FrozenRuns.run(160_013_698).counts()).containsKeys("write", "read");
     }
 
     @Test
+    @Tag("extended")
     void writesResumeOnceTheMajorityHasCaughtUp() {
         assertThat(FrozenRuns.run(971_000_414).counts())
                 .containsKeys("recovery waited for replication", "chunk stored");
     }
 
     @Test
+    @Tag("extended")
     void leaderHandsOverWhenItsRemovalCommitsAfterTheFaults() {
         assertThat(FrozenRuns.run(950_002_096).counts()).containsKeys("write", "read");
         assertThat(FrozenRuns.run(970_007_232).counts()).containsKeys("write", "read");
     }
 
     @Test
+    @Tag("extended")
     void candidateMayFollowALeaderBeforeItsVoteRequestIsSent() {
         assertThat(FrozenRuns.run(950_002_875).counts()).containsKeys("write", "read");
     }
@@ -99,11 +113,13 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void twoServersNeverLoseTheSameWrite() {
         assertThat(FrozenRuns.run(1_300_002_301).counts()).containsKeys("state diverged", "write", "read");
     }
 
     @Test
+    @Tag("extended")
     void slowSnapshotMayRestartAfterTheLastWrites() {
         assertThat(FrozenRuns.run(1_300_003_209).counts()).containsKeys("snapshot installed", "write", "read");
     }
@@ -182,6 +198,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void simulationOfAPinnedSeedReproducesItsRecordedRunHashOnEveryJdk() {
         assertThat(PinnedHashes.BY_SEED)
                 .allSatisfy((seed, hash) -> assertThat(PinnedHashes.compute(seed))
@@ -191,11 +208,13 @@ class SimulationTest {
 
     /** Confirming a read took longer than asking for it again, and only the last attempt's answer was taken. */
     @Test
+    @Tag("extended")
     void readsCompleteWhenNetworkLatencyExceedsTheRetryInterval() {
         FrozenRuns.run(8);
     }
 
     @Test
+    @Tag("extended")
     void checkpointsAndRangeReadsWaitUntilAPartlyAppliedLogEntryIsComplete() {
         FrozenRuns.run(122_500_449);
         FrozenRuns.run(122_502_421);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A new file or directory is one that a power cut leaves: its directory is flushed before a server acknowledges anything, as {@code
  * strace} sees it. To flush the file alone does not keep its name.
  */
+@Tag("extended")
 final class DirectorySyncTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final String READY = "ready";

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ final class FlushTest {
     private final List<StringBuilder> commits = new ArrayList<>();
 
     @Test
+    @Tag("extended")
     void logAppendCostsOneWalWriteAndOneFsyncWhileOtherLogWritesCommitToLmdb() throws Exception {
         trace();
         for (int step = 0; step < Writer.STEPS; step++) {

@@ -20,6 +20,7 @@ import org.lmdbjava.Txn;
 
 /** Whatever LMDB makes of a file by itself is whole to the scrub, with pages of any size. */
 @Randomized
+@Tag("extended")
 final class ScrubOfPlainLmdbTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final int PARTS = 10;

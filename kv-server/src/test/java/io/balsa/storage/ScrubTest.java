@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
@@ -299,6 +300,7 @@ final class ScrubTest {
     }
 
     @Test
+    @Tag("extended")
     void storeThatPassesTheScrubNeverYieldsWrongDataOrCrashes() throws Exception {
         writeSmallState();
         byte[] content = Files.readAllBytes(state.resolve("data.mdb"));

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
+    @Tag("extended")
     void pkcs1AndSec1KeysAreAccepted() throws IOException {
         TestAuthority.Issued rsa = authority.issue(
                 "RSA", Instant.now().minusSeconds(9), Instant.now().plusSeconds(900), "n2");

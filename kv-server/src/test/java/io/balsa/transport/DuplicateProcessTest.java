@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ final class DuplicateProcessTest extends TransportFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void peerOnACopiedDataDirectoryStaysRejectedWhileTheOriginalRestarts(boolean advertisesTheSameAddress)
             throws Exception {
         Server first = start(N1);
@@ -56,6 +58,7 @@ final class DuplicateProcessTest extends TransportFixture {
     /** Otherwise a member that restarts could choose another process than the other members. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void peerAtTheRegisteredMemberAddressDisplacesAConnectedProcessWithTheSameId(boolean advertisesTheSameAddress)
             throws Exception {
         Server first = start(N1);
@@ -91,6 +94,7 @@ final class DuplicateProcessTest extends TransportFixture {
 
     /** A machine that loses power closes no connection. */
     @Test
+    @Tag("extended")
     void serverReconnectsFromANewAddressWhileItsOldConnectionIsStillOpen() throws Exception {
         Server first = start(N1);
         try (RawPeer dead = RawPeer.dial(first.port)) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -230,6 +231,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
+    @Tag("extended")
     void peerThatDoesNotReadUsesBoundedMemoryAndIsDisconnected() throws Exception {
         try (ServerSocket slow = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             addresses.put(N2, HostAndPort.create(LOOPBACK, slow.getLocalPort()));
@@ -258,6 +260,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
+    @Tag("extended")
     void idleConnectionIsKeptAliveByPings() throws Exception {
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
@@ -289,6 +292,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
+    @Tag("extended")
     void closesPeerConnectionWithoutHandshake() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer silent = RawPeer.dial(first.port);

@@ -4,10 +4,12 @@ import static io.balsa.benchmarks.elections.Worlds.assertAtMost;
 import static io.balsa.benchmarks.elections.Worlds.assertMedianAtLeast;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("extended")
 class RaftElectorTest {
     private static final long SECOND = World.SECOND;
 

@@ -2,10 +2,12 @@ package io.balsa.benchmarks.elections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("extended")
 class WorldTest {
     private static final int PINNED_HASH = 1_724_723_195;
 

@@ -149,6 +149,7 @@ final class RevocationTest {
     }
 
     @Test
+    @Tag("extended")
     void deletedOperatorTokenStaysRevokedAfterARestartAndANewTokenFileIsLoaded() throws Exception {
         restart(true);
         String id = Tokens.id(Tokens.credential(OPERATOR));
@@ -166,6 +167,7 @@ final class RevocationTest {
     }
 
     @Test
+    @Tag("extended")
     void authFlagEnablesAuthenticationUnlessItWasExplicitlyDisabled() throws Exception {
         restart(false);
         String app = user("app", "--grant write:app/");
@@ -274,6 +276,7 @@ final class RevocationTest {
     }
 
     @Test
+    @Tag("extended")
     void lockWaiterAcquiresTheLockWithItsNewAuthTokenAfterTheOldOneIsDeleted() throws Exception {
         restart(true);
         String old = user("ann", "--grant lock:job");
@@ -309,6 +312,7 @@ final class RevocationTest {
     }
 
     @Test
+    @Tag("extended")
     void auditLogRecordsDeniedRequestsBackupsAndExpiredAuthTokensWithTheirTargets() throws Exception {
         restart(true);
         String app = user("app", "--grant read,watch:app/ --cluster view");

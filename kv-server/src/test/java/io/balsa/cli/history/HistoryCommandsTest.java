@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -347,6 +348,7 @@ final class HistoryCommandsTest {
 
     /** Compares with a copy of the state at every revision. Earlier rollbacks are themselves rolled back. */
     @Test
+    @Tag("extended")
     void randomRollbacksRestoreExactlyTheEarlierState() {
         Random random = new Random(44);
         String[] keys = {"a", "a/", "a/../b", "\0", "\"\\", "é", "\uFFFF", "😀", "a b+%"};

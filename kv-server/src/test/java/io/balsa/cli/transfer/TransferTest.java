@@ -73,6 +73,7 @@ final class TransferTest {
     }
 
     @Test
+    @Tag("extended")
     void arbitraryKeysAndValuesSurviveARoundTrip() throws IOException {
         Random random = new Random(1);
         IntStream.range(0, 1_200)
@@ -171,6 +172,7 @@ final class TransferTest {
     }
 
     @Test
+    @Tag("extended")
     void importSucceedsWithoutWritingTwiceWhenAWriteResponseIsLost() throws IOException {
         try (WriteProxy proxy = new WriteProxy(server.url, () -> {}, true)) {
             assertThat(proxy.load(line("a", "x")).succeeded().out()).contains("1 created");
@@ -268,6 +270,7 @@ final class TransferTest {
     }
 
     @Test
+    @Tag("extended")
     void multiPageExportReadsAtOneRevisionOnlyIfMvccHistoryIsEnabled() {
         server.load(lines(1_010, "v".repeat(100))).succeeded();
         assertThat(exportDuring(() -> server.client.put("z", "first"))
@@ -297,6 +300,7 @@ final class TransferTest {
     }
 
     @Test
+    @Tag("extended")
     void backupsOfReleasedVersionsCanBeExported() {
         for (String release :
                 List.of("3fc103a", "b45940f", "f99d68f", "008a0bd", "5b7b62d", "fd771f8f", "971c0307", "c2f4f8b2")) {

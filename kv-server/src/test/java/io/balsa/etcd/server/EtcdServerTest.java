@@ -167,6 +167,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void headerTimeoutExcludesTheTimeThatABusyServerDoesNotRead(@TempDir Path own) throws IOException {
         byte[] request = busyRequest();
         List<Socket> sockets = new ArrayList<>();
@@ -204,6 +205,7 @@ final class EtcdServerTest {
         "gzip, 20000000, 100, 13, size that it declares",
         "gzip, 100, 101, 13, malformed request"
     })
+    @Tag("extended")
     void gzipMessageSizeLimitIsEnforcedRegardlessOfTheSizeInTheGzipTrailer(
             String encoding, int size, int declared, int code, String reason) {
         Buffer frame = Frames.gzip(new byte[size]);
@@ -214,6 +216,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void manyEmptyGzipMembersDoNotOverflowTheStack() {
         Buffer empty = Frames.gzip(new byte[0]);
         byte[] member = empty.getBytes(GrpcWire.PREFIX_BYTES, empty.length());
@@ -225,6 +228,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void eventLoopDoesOtherWorkBetweenCompressedRequestsThatArriveTogether() {
         Buffer frame = Frames.gzip(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -288,6 +292,7 @@ final class EtcdServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "gzip"})
+    @Tag("extended")
     void messagesOfEverySizeRoundTrip(String encoding) {
         Random random = new Random(1);
         for (int size : new int[] {0, 1, 16_384, 32_760, 32_768, 262_144, 700_001, GrpcDecoder.MESSAGE_BYTES_MAX - 7}) {
@@ -382,6 +387,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void anOversizedMessageIsRejectedWhileItIsStillBeingSent() throws IOException {
         PutRequest large = PUT.toBuilder()
                 .setValue(ByteString.copyFrom(new byte[10 << 20]))
@@ -394,6 +400,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void burstOfRequestsOnOneStreamIsAnsweredInOrder() throws InterruptedException {
         var stream = client.open(Methods.LEASE_KEEP_ALIVE);
         IntStream.range(0, 500)
@@ -445,6 +452,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void stalledStreamGetsBackpressureWithoutBlockingOtherCallsOrLosingMessages() throws InterruptedException {
         try (var watch = client.open(Methods.WATCH)) {
             long before = echo.floodResponses.get();
@@ -493,6 +501,7 @@ final class EtcdServerTest {
     }
 
     @Test
+    @Tag("extended")
     void incompleteUploadsThatExhaustRequestMemoryCauseOnlyLargeRequestsToBeRejected() {
         List<HttpClientRequest> uploads = new ArrayList<>();
         for (int i = 0; i < EchoServer.REQUEST_BYTES / (2 << 20); i++) {

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every command comes back as it was, and nothing but a command comes back from other bytes. */
@@ -130,6 +131,7 @@ class CommandCodecTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void truncatedCommandsAndTrailingBytesAreRejected() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.truncation")));
         for (int i = 0; i < 100; i++) {
@@ -149,6 +151,7 @@ class CommandCodecTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void flippedBitIsRejectedOrDecodesToAnotherCommand() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.flip")));
         for (int i = 0; i < 100; i++) {
@@ -164,6 +167,7 @@ class CommandCodecTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void randomBytesAreRejectedOrAreACanonicalEncoding() {
         Random random = new Random(RandomCommands.seed("CommandCodecTest.garbage"));
         for (int i = 0; i < 100_000; i++) {

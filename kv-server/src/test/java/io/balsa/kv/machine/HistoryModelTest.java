@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -55,6 +56,7 @@ class HistoryModelTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void etcdTransactionsAndLeasesAgreeWithTheModel() {
         long seed = RandomCommands.seed("HistoryModelTest.etcd");
         for (int round = 0; round < ROUNDS / 2; round++) {
@@ -72,6 +74,7 @@ class HistoryModelTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void largeValuesAreReplayedAlthoughTheirChangesOmitThem() {
         long seed = RandomCommands.seed("HistoryModelTest.large");
         for (int round = 0; round < ROUNDS / 2; round++) {

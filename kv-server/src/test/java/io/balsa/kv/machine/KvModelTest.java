@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The state machine against {@link ModelStore}, against itself on another server, and against itself after a crash. */
@@ -72,6 +73,7 @@ class KvModelTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void authorizationDecisionsMatchTheModel() {
         long seed = RandomCommands.seed("KvModelTest.access");
         Set<Object> seen = new HashSet<>();

@@ -19,6 +19,7 @@ import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,7 @@ final class LongEntriesTest {
     }
 
     @Test
+    @Tag("extended")
     void largeRangeDeleteIsOneRevisionInHistoryAndHasLinearCost() {
         apply(new HistoryCommand.Enable(0, 0));
         long small = workOfDeleting(10_000);

@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -175,6 +176,7 @@ final class TurnBudgetTest {
 
     @ParameterizedTest
     @EnumSource(Consistency.class)
+    @Tag("extended")
     void longCountQueriesSeeOneRevisionDespiteConcurrentWrites(Consistency consistency) {
         int keys = 30_000;
         List<Input> puts = IntStream.range(0, keys)
@@ -200,6 +202,7 @@ final class TurnBudgetTest {
     }
 
     @Test
+    @Tag("extended")
     void pendingEntriesAreAppliedBetweenTwoLongCountQueries() {
         fill();
         List<Input> puts = IntStream.range(0, 50_000)
@@ -252,6 +255,7 @@ final class TurnBudgetTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 10})
+    @Tag("extended")
     void burstOfLargeTransactionsEntersTheLogTwoAtATime(int earlierPuts) {
         fill();
         run(List.of(write(new Command.Txn(List.of(), List.of(), List.of())))); // Activates the command version.

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
@@ -119,6 +120,7 @@ final class MetaPagesTest {
     }
 
     @Test
+    @Tag("extended")
     void logOpensAtThePreviousCommitAfterACrashBeforeTheMetaPageWrite() throws IOException {
         byte[][] before = {null};
         int[] opened = {0};
@@ -145,6 +147,7 @@ final class MetaPagesTest {
     }
 
     @Test
+    @Tag("extended")
     void stateOpensAtThePreviousCheckpointAfterACrashBeforeTheMetaPageWrite() throws IOException {
         byte[][] before = {null};
         writeAState(60, (commit, content) -> {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,7 @@ final class LmdbLogTest implements StorageContract {
     }
 
     @Test
+    @Tag("extended")
     void diskUsageLevelsOffWhenTruncationKeepsPace() {
         LmdbLog opened = reopen(new LmdbLog.Options(64 << 10, 0, 64 << 10, 256 << 10), CommitObserver.NONE);
         long usedAfterWarmUp = 0;
@@ -191,6 +193,7 @@ final class LmdbLogTest implements StorageContract {
 
     /** LMDB reads through its map; what a trim has read is read no more, and would count as this process's memory. */
     @Test
+    @Tag("extended")
     void residentMemoryOfTheMappedLogStaysBoundedAfterCompactionAndReads() throws IOException {
         Path maps = Path.of("/proc/self/smaps");
         assumeTrue(Files.exists(maps), "there is no " + maps + ": WHETHER THE LOG GIVES MEMORY BACK IS NOT CHECKED");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ final class PowerCutTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone() throws IOException {
         long seed = RandomInputs.seed();
         System.out.println("randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone: seed " + seed);

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -285,6 +286,7 @@ final class BufferedStateTest {
     }
 
     @Test
+    @Tag("extended")
     void valueLargerThanAStorageSegmentSurvivesReopening() {
         BufferedState state = open(LARGE);
         byte[] value = new byte[(1 << 20) + 1];
@@ -363,11 +365,13 @@ final class BufferedStateTest {
 
     /** As chance makes of ten million keys, but rarely of a hundred. */
     @Test
+    @Tag("extended")
     void stateMatchesAMapWithManyHashCollisions() {
         readsAsAMapWould(7L << 61);
     }
 
     @Test
+    @Tag("extended")
     void stateMatchesAMapWithKeysAroundChunkBoundaries() {
         withLongKeys = true;
         readsAsAMapWould(KeyIndex.FULL_HASH_MASK);
@@ -376,6 +380,7 @@ final class BufferedStateTest {
     }
 
     @Test
+    @Tag("extended")
     void stateMatchesAMapWithLargeValuesInASmallWriteBuffer() {
         bufferBytes = 3 * WriteBuffer.SLAB_BYTES;
         readsAsAMapWould(KeyIndex.FULL_HASH_MASK);

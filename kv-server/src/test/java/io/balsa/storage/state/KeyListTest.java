@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Cursor;
@@ -76,6 +77,7 @@ final class KeyListTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void removingAllKeysLeavesNoRows() {
         Random random = new Random(RandomCommands.seed("KeyListTest"));
         List<byte[]> keys =

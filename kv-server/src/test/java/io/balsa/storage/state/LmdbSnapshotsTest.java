@@ -172,6 +172,7 @@ final class LmdbSnapshotsTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void installedSnapshotHasTheLongKeysOfItsCheckpoint() throws Exception {
         Random random = new Random(RandomCommands.seed("LmdbSnapshotsTest.longKeys"));
         Set<byte[]> model = new TreeSet<>(Arrays::compareUnsigned);
@@ -363,6 +364,7 @@ final class LmdbSnapshotsTest {
 
     @Test
     @Randomized
+    @Tag("extended")
     void killDuringAnInstallLeavesEitherTheOldOrTheNewState() throws Exception {
         long seed = RandomInputs.seed();
         System.out.println("killDuringAnInstallLeavesEitherTheOldOrTheNewState: seed " + seed);

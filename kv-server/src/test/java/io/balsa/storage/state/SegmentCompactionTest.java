@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ final class SegmentCompactionTest {
 
     /** Whether all keys change alike, or a few of them most of the time: then the oldest segments are full of what still counts. */
     @Test
+    @Tag("extended")
     void repeatedOverwritesDoNotGrowTheFileWithoutBound() throws IOException {
         for (int hot : new int[] {2_000, 100}) {
             Path own = Files.createDirectory(directory.resolve("hot" + hot));
@@ -102,6 +104,7 @@ final class SegmentCompactionTest {
     }
 
     @Test
+    @Tag("extended")
     void spaceOfMassDeletesIsReclaimedWithoutFurtherWrites() {
         try (BufferedState state = open(directory)) {
             for (int index = 1; index <= 4_000; index++) {
