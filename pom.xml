@@ -87,6 +87,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
+    <!-- The last one that runs on JDK 17. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
 
     <!-- lmdbjava reaches into java.nio; the server's manifest opens the same packages for `java -jar`. -->
     <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
@@ -635,6 +637,34 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <inherited>false</inherited>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>${checkstyle.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>outside-modules</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <configLocation>.ci/lint/checkstyle.xml</configLocation>
+                  <sourceDirectories>${project.basedir}</sourceDirectories>
+                  <includes>.ci/**/*.java,deploy/**/*.java,kv-*/**/src/build/*.java</includes>
+                  <excludes>**/target/**</excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>
