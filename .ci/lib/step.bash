@@ -85,6 +85,7 @@ need_root() { ((EUID == 0)) || fail "this step needs root"; }
 # Without these, some JUnit tests are skipped.
 need_test_tools() {
   need curl
+  need openssl
   need strace
   need node nodejs
   need_python json python3
