@@ -35,7 +35,7 @@ final class MigrationGuideTest {
     private static List<String> snippets(boolean commands) throws IOException {
         Matcher rows = ROW.matcher(Files.readString(PAGE));
         return rows.results()
-                .map(row -> row.group(1))
+                .map(row -> row.group(1).replace("-- CMD", "-- true"))
                 .filter(code -> COMMAND.matcher(code).matches() == commands)
                 .toList();
     }

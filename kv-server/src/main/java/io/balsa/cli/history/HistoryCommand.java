@@ -56,7 +56,7 @@ public final class HistoryCommand {
             mixinStandardHelpOptions = true,
             description = {
                 "Start recording changes, or change the limits. The oldest changes are discarded automatically.",
-                "History makes writes slower. After this, you cannot downgrade to 0.2.0."
+                "History makes writes slower."
             })
     static final class On extends Subcommand {
         @Option(
