@@ -24,7 +24,6 @@ import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -132,7 +131,6 @@ final class Calls implements AutoCloseable {
             CallOptions defaults,
             int inFlightMax,
             boolean batching,
-            Duration watchIdleTimeout,
             Observers observers,
             Callbacks callbacks,
             TimerThread timer,
@@ -164,7 +162,7 @@ final class Calls implements AutoCloseable {
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(clock, threads);
-        this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor, watchIdleTimeout);
+        this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor);
         this.leases = new Leases(this, clock, threads, observers, supervisor);
         endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(new ClusterSurvey(endpoints, transport, clock, this::clusterReplaced)::met);

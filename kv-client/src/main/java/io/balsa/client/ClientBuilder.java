@@ -54,7 +54,6 @@ public final class ClientBuilder {
     private boolean writeSessions = true;
     private @Nullable Executor callbackExecutor;
     private final List<ClientObserver> observers = new ArrayList<>();
-    private Duration watchIdleTimeout = Watches.IDLE_TIMEOUT;
     private @Nullable Scheduler callClock;
     private HostResolver.Resolver resolver = InetAddress::getAllByName;
 
@@ -367,12 +366,6 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Sets the idle timeout of watch connections, for tests. */
-    ClientBuilder watchIdleTimeout(Duration silence) {
-        watchIdleTimeout = silence;
-        return this;
-    }
-
     /**
      * Creates the client. Connections are opened on first use. All its threads get the calling thread's context class
      * loader.
@@ -409,7 +402,6 @@ public final class ClientBuilder {
                 defaults,
                 inFlightMax,
                 batching,
-                watchIdleTimeout,
                 observing,
                 new Callbacks(callbackExecutor),
                 timer,

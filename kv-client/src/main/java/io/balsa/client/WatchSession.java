@@ -14,7 +14,6 @@ import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
-import io.balsa.client.internal.support.TimeLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -210,9 +209,7 @@ final class WatchSession implements Watch {
             from.close();
             return;
         }
-        Duration timeout = hasReceivedEvent && !hasHeartbeats
-                ? watches.idleTimeout
-                : TimeLimit.min(watches.idleTimeout, HEARTBEAT_TIMEOUT);
+        Duration timeout = hasReceivedEvent && !hasHeartbeats ? Watches.IDLE_TIMEOUT : HEARTBEAT_TIMEOUT;
         CompletableFuture<HttpTransport.Part> read = from.read(timeout, watches.timer);
         var unused = read.whenCompleteAsync(
                 steps.after(read, timeout, (part, failure) -> onRead(from, part, failure)), watches.threads);
@@ -298,7 +295,7 @@ final class WatchSession implements Watch {
     /** Notes that the server is running, which does not show that the watch advances. */
     private void heartbeat() throws IOException {
         hasHeartbeats = true;
-        Duration timeout = hasReceivedEvent ? watches.idleTimeout : FIRST_EVENT_TIMEOUT;
+        Duration timeout = hasReceivedEvent ? Watches.IDLE_TIMEOUT : FIRST_EVENT_TIMEOUT;
         if (watches.timer.nanoTime() - lastEventAtNanos > timeout.toNanos()) {
             throw new IOException("no event received for " + timeout.toSeconds() + " s");
         }
@@ -342,7 +339,7 @@ final class WatchSession implements Watch {
         CompletableFuture<Boolean> hasNewToken =
                 mayBeOld ? watches.credentials.isNewerThan(tokenReadAtNanos) : CompletableFuture.completedFuture(false);
         var unused = hasNewToken.whenCompleteAsync(
-                steps.after(hasNewToken, watches.idleTimeout, (again, failure) -> {
+                steps.after(hasNewToken, Watches.IDLE_TIMEOUT, (again, failure) -> {
                     if (failure != null || again) {
                         tried.clear();
                         connect();

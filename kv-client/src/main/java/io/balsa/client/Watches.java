@@ -28,7 +28,6 @@ final class Watches implements AutoCloseable {
     final Endpoints endpoints;
     final HttpTransport transport;
     final TokenSource credentials;
-    final Duration idleTimeout;
     /** Runs the listeners. An idle watch occupies no thread. */
     final ExecutorService threads;
 
@@ -40,22 +39,19 @@ final class Watches implements AutoCloseable {
     private volatile boolean closing;
     private volatile boolean closed;
 
-    /** A watch that receives no data for {@code idleTimeout} reconnects to another server. */
     Watches(
             Endpoints endpoints,
             HttpTransport transport,
             TokenSource credentials,
             Scheduler timer,
             ExecutorService threads,
-            Supervisor supervisor,
-            Duration idleTimeout) {
+            Supervisor supervisor) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.credentials = credentials;
         this.timer = timer;
         this.threads = threads;
         this.supervisor = supervisor;
-        this.idleTimeout = idleTimeout;
     }
 
     /**

@@ -12,7 +12,6 @@ import io.balsa.node.StorageException;
 import io.balsa.storage.Scrub;
 import io.balsa.storage.lmdb.Environments;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +30,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
@@ -130,7 +128,6 @@ final class BufferedStateTest {
         assertThat(state.durableIndex() * 1_001).isBetween(6L * (64 << 10), 8L * (64 << 10) + 1_001);
     }
 
-    /** Or they would all be busy with it at once. */
     @Test
     void checkpointIsTriggeredBeforeUnflushedChangesAreMoreThanFiveSecondsOld() {
         BufferedState state = open(LARGE);
