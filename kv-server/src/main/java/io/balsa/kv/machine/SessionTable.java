@@ -41,6 +41,7 @@ final class SessionTable {
     private final Revision revision;
     private final StateLimits limits;
     private final CRC32C checksum = new CRC32C();
+    private final byte[] scratch = new byte[4096];
 
     // Both are in the order of the sessions' last writes.
     private final Set<UUID> sessions =
@@ -124,14 +125,23 @@ final class SessionTable {
 
     /** Returns what a retry must have in common with the first attempt to get its outcome. */
     private byte[] fingerprint(ByteBuffer command, @Nullable String user) {
-        checksum.reset();
-        checksum.update(CommandCodec.withoutWriteId(command));
         byte[] name = Objects.requireNonNullElse(user, "").getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(5 + name.length)
-                .putInt((int) checksum.getValue())
+                .putInt(checksumOf(CommandCodec.withoutWriteId(command)))
                 .put((byte) name.length)
                 .put(name)
                 .array();
+    }
+
+    /** For a read-only buffer, CRC32C would allocate an array on every call. */
+    private int checksumOf(ByteBuffer bytes) {
+        checksum.reset();
+        while (bytes.hasRemaining()) {
+            int length = Math.min(bytes.remaining(), scratch.length);
+            bytes.get(scratch, 0, length);
+            checksum.update(scratch, 0, length);
+        }
+        return (int) checksum.getValue();
     }
 
     private void track(UUID session, int recordBytes) {
@@ -143,7 +153,7 @@ final class SessionTable {
     }
 
     private void uncountIfLarge(UUID session, int recordBytes) {
-        if (large.remove(session)) {
+        if (recordBytes > SMALL_RECORD_BYTES_MAX && large.remove(session)) {
             largeBytes -= recordBytes;
         }
     }

@@ -23,6 +23,14 @@ final class RecordArena {
     /** A record larger than this gets its own array, which limits the space wasted at the end of a shared array. */
     private static final int SHARED_BYTES_MAX = CHUNK_BYTES / 4;
 
+    /**
+     * Records up to this size are packed into blocks of their own. Those of write sessions change with every write, and
+     * would each cost a cache miss if they were spread among the values.
+     */
+    private static final int SMALL_BYTES_MAX = 128;
+
+    private static final int SMALL_BLOCK_BYTES = 16 << 10;
+
     private static final int VALUE_LENGTH_AT = 4;
     private static final int CAPACITY_AT = 8;
     private static final int KEY_AT = 12;
@@ -33,16 +41,29 @@ final class RecordArena {
     private final ArrayDeque<byte[]> spareChunks = new ArrayDeque<>();
     private long chunkAddress;
     private int chunkEnd = CHUNK_BYTES;
+    private long smallBlockAddress;
+    private int smallBlockEnd = SMALL_BLOCK_BYTES;
 
     /** Appends a record with space for a value of {@code capacity} bytes, and returns its address. */
     long add(byte[] key, byte[] value, int capacity) {
-        long address = allocate(KEY_AT + key.length + capacity);
+        int bytes = KEY_AT + key.length + capacity;
+        long address = bytes <= SMALL_BYTES_MAX ? allocateSmall(bytes) : allocate(bytes);
         byte[] array = arrayOf(address);
         int at = (int) address;
         INTS.set(array, at, key.length);
         INTS.set(array, at + CAPACITY_AT, capacity);
         System.arraycopy(key, 0, array, at + KEY_AT, key.length);
         setValue(address, value);
+        return address;
+    }
+
+    private long allocateSmall(int bytes) {
+        if (smallBlockEnd + bytes > SMALL_BLOCK_BYTES) {
+            smallBlockAddress = allocate(SMALL_BLOCK_BYTES);
+            smallBlockEnd = 0;
+        }
+        long address = smallBlockAddress + smallBlockEnd;
+        smallBlockEnd += bytes;
         return address;
     }
 
@@ -135,6 +156,7 @@ final class RecordArena {
             spareChunks.removeLast();
         }
         arrays.clear();
+        smallBlockEnd = SMALL_BLOCK_BYTES;
         chunkEnd = CHUNK_BYTES;
     }
 
