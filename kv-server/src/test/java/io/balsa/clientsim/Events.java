@@ -148,13 +148,14 @@ final class Events implements AutoCloseable {
 
     private void secondCluster(long millis) throws Exception {
         LocalNode stranger = clusters.stranger();
+        network.leadTo(List.of(stranger, server(), own.get(own.size() - 1)));
+        // Counts only from here, because that call can cut off a response of the stranger.
         Set<String> rejected = ConcurrentHashMap.newKeySet();
         network.tap = (request, server) -> {
             if (server.equals(stranger) && !request.header("Raft-Cluster").isEmpty()) {
                 rejected.add(request.header("Authorization"));
             }
         };
-        network.leadTo(List.of(stranger, server(), own.get(own.size() - 1)));
         world.time.run(millis);
         boolean haveAllMetIt = rejected.size() == world.clients.size();
         world.time.run(2_000);

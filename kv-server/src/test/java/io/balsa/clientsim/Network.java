@@ -189,7 +189,9 @@ final class Network implements AutoCloseable {
                 throw new IOException("lost");
             }
             withhold(request, client, server, drawn == Fault.LATE_RESPONSE ? random.nextInt(6_000) : 0);
-            tap.responded(request, server);
+            if (client.isOpen()) {
+                tap.responded(request, server);
+            }
             client.relay(response, () -> withhold(request, client, server, 0));
         }
     }

@@ -90,7 +90,8 @@ public final class Cluster implements ExpectedCluster {
             }
             return isReplaced ? "the response came from a cluster that was replaced" : null;
         }
-        String reason = !isReplaced && endpoints.isConfigured(server) ? endpoints.metOtherCluster(actualUuid) : "";
+        // A late response to a request for a replaced cluster is a sighting too.
+        String reason = endpoints.isConfigured(server) ? endpoints.metOtherCluster(actualUuid) : "";
         return "the server belongs to cluster " + OneLine.of(actualUuid)
                 + (reason.isEmpty() ? ", not to " + uuid : ", which this client does not follow: " + reason);
     }

@@ -69,8 +69,11 @@ public final class ClusterSurvey {
         this.onReplaced = onReplaced;
     }
 
-    /** Starts a survey in the background, and returns why the client does not follow that cluster now. */
+    /** Starts a survey in the background, and returns why the client does not follow that cluster, or "" if it does. */
     public synchronized String met(String uuid) {
+        if (uuid.equals(endpoints.cluster().uuid())) {
+            return "";
+        }
         String reason = excluded.get(uuid);
         if (reason != null) {
             return reason;
@@ -96,7 +99,7 @@ public final class ClusterSurvey {
     /** Ends the pause after a round. The client may never meet that cluster beside its own again, so no sighting is dropped. */
     private synchronized void resume(String uuid, Candidate candidate) {
         candidate.busyUntilNanos = timer.nanoTime();
-        if (candidate.awaitsRound && !uuid.equals(endpoints.cluster().uuid())) {
+        if (candidate.awaitsRound) {
             var unused = met(uuid);
         }
     }

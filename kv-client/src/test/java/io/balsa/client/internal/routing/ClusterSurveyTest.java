@@ -60,6 +60,20 @@ final class ClusterSurveyTest {
     }
 
     @Test
+    void responseToARequestForTheReplacedClusterIsASighting() {
+        Cluster replaced = endpoints.cluster();
+        endpoints.onOtherCluster(survey::met);
+        meet("restored", "restored", 5_000);
+        served = Map.of(FIRST, "other", SECOND, "restored");
+
+        assertThat(replaced.check(SECOND, "restored", true)).endsWith("not to own");
+        assertThat(replaced.check(FIRST, "other", true)).contains("does not follow");
+        clock.advance(Duration.ZERO);
+
+        assertThat(survey.met("other")).contains("beside its own");
+    }
+
+    @Test
     void manyClustersCauseFewQueries() {
         for (int i = 0; i < 1_000; i++) {
             meet("other" + i, "leftover", 0);
