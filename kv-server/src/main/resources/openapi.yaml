@@ -837,7 +837,8 @@ paths:
       description: |
         The next waiter in the queue acquires the lock immediately. If `fence` is not the current holder's fencing token, the
         request fails with 409 `fence_lost`. A delayed request therefore cannot release a later holder's lock. To force the
-        release of another client's lock, first read its fencing token with `GET`.
+        release of another client's lock, first read its fencing token with `GET`. Another user's lock needs the cluster
+        permission `operate`.
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/fence'
