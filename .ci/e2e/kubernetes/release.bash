@@ -76,14 +76,16 @@ replace() {
   settle 3
 }
 
+# await_rollout COUNT
 await_rollout() {
   kubectl rollout status statefulset balsa --timeout 6m >/dev/null
-  settle 3
+  settle "$1"
 }
 
+# restart COUNT
 restart() {
   kubectl rollout restart statefulset balsa >/dev/null
-  await_rollout
+  await_rollout "$1"
 }
 
 uninstall() {
