@@ -200,9 +200,11 @@ public record ElectionSummary(
                 case STARTED -> best.node() + " started up and found no leader";
                 case OTHER_SERVER -> best.node() + " learned of the election from another server";
                 case TIMEOUT ->
-                    best.node() + " received no heartbeat from " + previousName
-                            + (best.heartbeatAgeMillis() < 0 ? "" : " for " + best.heartbeatAgeMillis() + " ms")
-                            + (isRestarted() ? " (" + previousName + " has since restarted)" : "");
+                    best.node().equals(previous)
+                            ? previousName + " had stepped down, and heard from no other leader"
+                            : best.node() + " received no heartbeat from " + previousName
+                                    + (best.heartbeatAgeMillis() < 0 ? "" : " for " + best.heartbeatAgeMillis() + " ms")
+                                    + (isRestarted() ? " (" + previousName + " has since restarted)" : "");
             };
         }
 

@@ -139,6 +139,17 @@ class ElectionJournalTest {
     }
 
     @Test
+    void deposedLeaderDoesNotMissItsOwnHeartbeat() {
+        calm();
+        n1.becomes(8, "follower", null, Transition.Trigger.HIGHER_TERM);
+        pass(2_500);
+        n1.asks(9, Transition.Trigger.ELECTION_TIMEOUT, N2, N3);
+        n1.wins(9, N2);
+
+        assertThat(story(9, n1)).contains("n1 had stepped down, and heard from no other leader");
+    }
+
+    @Test
     void distinguishesDiskStallClosedConnectionTransferAndLostQuorum() {
         calm();
         nowMillis += 200;
