@@ -100,6 +100,7 @@ final class Invocation<T> {
     private @Nullable Runnable cancelDeadline;
     private int redirectsInARow;
     private boolean hasTriedNewToken;
+    private long movedInTerm = Long.MIN_VALUE;
     /**
      * The number of attempts that may have been applied. An attempt counts from before it is sent until there is proof
      * that it was not applied, so the call can fail at any moment.
@@ -268,6 +269,16 @@ final class Invocation<T> {
 
     private static String leaderChangedReason(Endpoint leader) {
         return "no response, and " + leader + " is now the leader";
+    }
+
+    /**
+     * Returns whether the attempt at this server may move to the leader of that term, which is allowed once. A slow
+     * leader can have two addresses, and a call that kept moving between them would never get its response.
+     */
+    synchronized boolean claimMove(Endpoint unresponsive, long term) {
+        boolean isAllowed = exchange != null && unresponsive.equals(currentEndpoint) && term != movedInTerm;
+        movedInTerm = isAllowed ? term : movedInTerm;
+        return isAllowed;
     }
 
     /**

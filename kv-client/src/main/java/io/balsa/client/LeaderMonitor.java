@@ -115,7 +115,7 @@ final class LeaderMonitor {
                                 || endpoints.termAt(unresponsive) < endpoints.termAt(leader))) {
                     // This client can reach the leader only through a follower. The writes that were sent may
                     // still get their responses.
-                    redirect(unresponsive, leader);
+                    redirect(unresponsive, leader, found.term());
                 }
             });
         } catch (RuntimeException | Error failure) {
@@ -136,19 +136,23 @@ final class LeaderMonitor {
         return TimeLimit.min(Duration.ofNanos(nanos), GRACE_MAX);
     }
 
-    private void redirect(Endpoint unresponsive, Endpoint leader) {
+    private void redirect(Endpoint unresponsive, Endpoint leader, long term) {
         endpoints.failed(unresponsive);
         endpoints.setLeader(leader);
         endpoints.leaveIfBehind(unresponsive);
         // Fail over the unsent calls first. Aborting a sent request triggers the next batch, which would otherwise send
         // them to the unresponsive server.
         inFlight.forEach(call -> call.failOverUnsent(endpoints, unresponsive, leader));
-        inFlight.forEach(call -> call.failOver(endpoints, unresponsive, leader, false));
+        for (Invocation<?> call : inFlight) {
+            if (call.claimMove(unresponsive, term)) {
+                call.failOver(endpoints, unresponsive, leader, false);
+            }
+        }
     }
 
     private void moveFrom(Endpoint unresponsive, Endpoint leader, LeaderSearch.Found found, long graceEndNanos) {
         boolean led = endpoints.wasLeader(unresponsive);
-        redirect(unresponsive, leader);
+        redirect(unresponsive, leader, found.term());
         // A server that has transferred leadership is running, and will report the outcome of its writes.
         if (led && !found.isTransfer()) {
             timer.arm(Duration.ofNanos(Math.max(0, graceEndNanos - timer.nanoTime())), () -> {

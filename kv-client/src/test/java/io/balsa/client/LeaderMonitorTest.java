@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -134,6 +135,33 @@ final class LeaderMonitorTest {
         clock.advance(Duration.ofSeconds(3));
         resumed.countDown();
         assertThat(sent.get().modRevision()).isEqualTo(57);
+    }
+
+    /** The address that has the write never responds first to a search, as can happen with a Kubernetes Service. */
+    @Test
+    void writeDoesNotAlternateBetweenTwoAddressesOfASlowLeader() throws Exception {
+        List<FakeServer> written = new CopyOnWriteArrayList<>();
+        for (FakeServer address : List.of(first, second)) {
+            address.script(request -> {
+                if (request.target().equals("/v1/status")) {
+                    questions.release();
+                    boolean hasWrite =
+                            written.isEmpty() || written.get(written.size() - 1).equals(address);
+                    return hasWrite ? Response.html(503) : status("leader");
+                }
+                written.add(address);
+                resumed.await();
+                return Response.written(58);
+            });
+        }
+        var write = client.putAsync("k", "v", CallOption.deadline(Duration.ofMinutes(1)), CallOption.exactlyOnce());
+        Await.until(() -> written.size() >= 2);
+        questions.drainPermits();
+        questions.acquire(10);
+        resumed.countDown();
+
+        assertThat(write.get().modRevision()).isEqualTo(58);
+        assertThat(written).hasSize(2);
     }
 
     @Test
