@@ -8,7 +8,9 @@
   "The tests of the central checkers. Loading all other namespaces takes several times as long."
   '#{jepsen.balsa.bank-test jepsen.balsa.linearizable-test jepsen.balsa.lock-test})
 
-(defn- test-namespaces []
+(defn- test-namespaces
+  "Returns the namespaces of the test files beside this one."
+  []
   (for [file (sort (.list (.getParentFile (io/file (io/resource "jepsen/balsa/all_tests.clj")))))
         :when (string/ends-with? file "_test.clj")]
     (symbol (str "jepsen.balsa." (-> file (string/replace ".clj" "") (string/replace "_" "-"))))))
