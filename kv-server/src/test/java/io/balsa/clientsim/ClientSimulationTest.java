@@ -42,6 +42,12 @@ final class ClientSimulationTest {
         run(LongStream.iterate(first, seed -> seed < end || !limit.isExpired(), seed -> seed + 1));
     }
 
+    @Test
+    @Tag("slow")
+    void secondClusterThatOnlyOneClientMayHaveMetIsExempt() throws Exception {
+        run(LongStream.of(50_064, 240_489_500, 240_489_532));
+    }
+
     /** Ends at the first failure, because planted bugs use this test. */
     @Test
     @Tag("on-demand")

@@ -157,7 +157,9 @@ final class Events implements AutoCloseable {
             }
         };
         world.time.run(millis);
-        boolean haveAllMetIt = rejected.size() == world.clients.size();
+        // Member discovery probes without a token, which is not a further client.
+        boolean haveAllMetIt =
+                rejected.stream().filter(token -> !token.isEmpty()).count() == world.clients.size();
         world.time.run(2_000);
         // Exempt, by "Another cluster" in the client's guide: a client that has not seen both would follow.
         only(haveAllMetIt ? List.of(stranger) : own, 5_000);
