@@ -178,8 +178,18 @@ final class RetryTest {
             assertThat(one.calls().size() + two.calls().size())
                     .as("each round has one request and three redirects")
                     .isEqualTo(4 * round);
-            clock.advance(round < 5 ? backoff : DEADLINE);
+            clock.advance(round < 5 ? backoff : Duration.ZERO);
         }
+        // The last backoff ends just before the deadline. A response between the two would replace the recorded errors.
+        CountDownLatch timedOut = new CountDownLatch(1);
+        for (FakeServer server : List.of(one, two)) {
+            server.script(request -> {
+                timedOut.await();
+                return Response.drop();
+            });
+        }
+        clock.advance(DEADLINE);
+        timedOut.countDown();
         assertThatThrownBy(write::join)
                 .cause()
                 .isInstanceOf(BalsaException.class)
