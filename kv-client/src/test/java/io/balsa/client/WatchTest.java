@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -120,6 +121,23 @@ final class WatchTest {
 
         heard.expect("progress 57");
         assertThat(servers).allMatch(server -> server.requests().size() == 1);
+    }
+
+    @Test
+    void watchLeavesAServerThatNeverResponds() throws Exception {
+        FakeStream silent = server((target, out) -> out.hang());
+        ManualClock clock = new ManualClock();
+        try (ServerSocket hole = FakeServer.blackHole()) {
+            opened(clock.client(silent.url(), FakeServer.url(hole))
+                            .discovery(false)
+                            .build())
+                    .watch(Watched.prefix("a").from(12), heard);
+            Await.until(() -> {
+                clock.advance(Duration.ofMillis(250));
+                return silent.requests().size() >= 3;
+            });
+        }
+        assertThat(silent.requests()).contains("/v1/watch?prefix=a&from=12");
     }
 
     @Test
