@@ -136,8 +136,9 @@ final class SlowReport {
     }
 
     private static String chart(Fault fault, Map<String, List<Trial>> bySystem) {
-        Plot plot = Plot.overTime(
-                fault.title, "seconds since the start; bars show the range of the runs", "median put latency, ms");
+        boolean repeated = bySystem.values().stream().anyMatch(runs -> runs.size() > 1);
+        String axis = "seconds since the start" + (repeated ? "; bars show the range of the runs" : "");
+        Plot plot = Plot.overTime(fault.title, axis, "median put latency, ms");
         bySystem.forEach((system, runs) -> {
             double interval = Math.max(CHART_INTERVAL_SECONDS, runs.get(0).seconds() / CHART_POINTS_MAX);
             Map<Double, List<Double>> medians = new TreeMap<>();
