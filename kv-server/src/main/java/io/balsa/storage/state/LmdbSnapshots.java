@@ -9,7 +9,6 @@ import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTask;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.snapshot.SnapshotDecoder;
-import io.balsa.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -333,7 +332,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             discard();
             discardReceived();
             failed = null;
-            DataDirectory.clear(incoming);
+            space.clear();
             space.check(true);
             writer = new SnapshotWriter(chunk, incoming, mapBytes, System.nanoTime());
         }
@@ -357,7 +356,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             writer.close();
             writer = null;
             try {
-                DataDirectory.clear(incoming);
+                space.clear();
             } catch (IOException failure) {
                 // The next transfer or start clears the directory again, and reports a failure.
             }

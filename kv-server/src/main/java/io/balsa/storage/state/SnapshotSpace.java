@@ -1,14 +1,16 @@
 package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
+import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.FileBlocks;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * Checks that an incoming snapshot fits on the disk, before its first chunk and again before each later one. The
- * receiver thread calls {@link #check} and {@link #completed}, and any thread may call the other methods.
+ * receiver thread calls {@link #check}, {@link #clear} and {@link #completed}, and any thread may call the other methods.
  */
 public final class SnapshotSpace {
     /** A leader retries far more often. Without a chunk for this long, this server no longer needs a snapshot. */
@@ -26,6 +28,9 @@ public final class SnapshotSpace {
 
     /** The space that the last rejected snapshot needed, or 0. Kept during retries, which may fail at the same point. */
     private volatile long requiredBytes;
+
+    /** The size of a snapshot while it is being deleted: its name disappears before its blocks are free. */
+    private volatile long deletingBytes;
 
     private volatile long lastChunkNanos = System.nanoTime() - RECENT_NANOS;
 
@@ -72,8 +77,23 @@ public final class SnapshotSpace {
         requiredBytes = 0;
     }
 
+    /** Deletes what has been received. */
+    void clear() throws IOException {
+        deletingBytes = fileBytes();
+        try {
+            DataDirectory.clear(incoming);
+        } finally {
+            deletingBytes = 0;
+        }
+    }
+
     /** Returns the disk space that the snapshot in transfer takes so far. */
     public long receivedBytes() {
+        long fileBytes = fileBytes(); // First, so that a deletion cannot start unnoticed between the two reads.
+        return Math.max(fileBytes, deletingBytes);
+    }
+
+    private long fileBytes() {
         return isNeeded() ? FileBlocks.allocatedBytes(incoming.resolve(StoredState.FILE)) : 0;
     }
 
@@ -92,6 +112,6 @@ public final class SnapshotSpace {
     }
 
     private long availableBytes() {
-        return FileBlocks.freeBytes(incoming) + receivedBytes();
+        return FileBlocks.freeBytes(incoming) + fileBytes();
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.raft.SnapshotTransferId;
 import io.balsa.storage.ChildJvm;
 import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
+import io.balsa.testkit.SmallDisk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -345,6 +347,34 @@ final class LmdbSnapshotsTest {
             target.space.expect(from.state::snapshotBytes);
             assertThat(target.storeAll(from.all(SECOND), SECOND)).endsWith(", whole");
             assertThat(target.space.missingBytes()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSnapshotCountsAsReceivedUntilItsDeletionHasFreedTheSpace() throws Exception {
+        byte[] snapshot = new byte[32 << 20];
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 40);
+                Store target = new Store(directory.resolve("to"), FAST)) {
+            SnapshotSpace space = new SnapshotSpace(target.state, disk.path().resolve("state.new"), 0);
+            space.clear();
+            long empty = disk.freeBytes();
+            for (int round = 0; round < 20; round++) {
+                space.check(true);
+                Files.write(space.directory().resolve(StoredState.FILE), snapshot);
+                FutureTask<Boolean> deletion = new FutureTask<>(() -> {
+                    space.clear();
+                    return true;
+                });
+                new Thread(deletion).start();
+                long least = empty;
+                while (!deletion.isDone()) {
+                    least = Math.min(least, space.receivedBytes() + disk.freeBytes());
+                }
+                deletion.get();
+                assertThat(least).isEqualTo(empty);
+                assertThat(space.receivedBytes()).isZero();
+            }
         }
     }
 
