@@ -58,7 +58,7 @@ public final class Tour {
         Listing page = list(null, null);
         expect(page.getItems().get(0).getValue(), "Zoë");
         expect(list(page.getCursor(), "true").getItems().get(0).getKey(), "java/binary");
-        WatchAnswer changes = keys.watch(List.of("java/"), null, null, revision, null, null, "30s", null, null);
+        WatchAnswer changes = keys.watch(List.of("java/"), null, null, revision, null, null, "30s", null, null, null);
         expect(changes.getEvents().get(0).getValue(), "Zoë");
         return revision;
     }
@@ -74,14 +74,14 @@ public final class Tour {
                         new TxnOperation().incr(new TxnOperationIncr().key("java/n").by(revision)),
                         new TxnOperation().delete(new TxnOperationDelete().prefix("java/bin")),
                         new TxnOperation()._list(new TxnOperationList().prefix("java/"))));
-        List<TxnResult> results = keys.txn(txn, null, null, null, null, null, null).getResults();
+        List<TxnResult> results = keys.txn(txn, null, null, null, null, null, null, null).getResults();
         expect(results.get(0).getVersion(), 2L);
         expect(results.get(1).getValue(), "new");
         expect(results.get(2), null);
         expect(results.get(3).getValue(), revision);
         expect(results.get(4).getDeleted(), 1L);
         expect(results.get(5).getItems().size(), 2);
-        expect(keys.txn(txn, null, null, null, null, null, null).getSucceeded(), false);
+        expect(keys.txn(txn, null, null, null, null, null, null, null).getSucceeded(), false);
 
         BatchGet get = new BatchGet().op(BatchGet.OpEnum.GET).key(KEY);
         Batch batch = new Batch().addOperationsItem(new BatchOperationsInner(get));
@@ -109,7 +109,7 @@ public final class Tour {
     }
 
     private long put(String key, byte[] value, String fence) throws ApiException {
-        return keys.putKey(key, "true", null, null, null, null, null, null, null, fence, null, null, value).getModRevision();
+        return keys.putKey(key, "true", null, null, null, null, null, null, null, null, fence, null, null, value).getModRevision();
     }
 
     private KeyValue get(String key) throws ApiException {
