@@ -41,6 +41,7 @@ final class DamagedDirectoryTest {
             "stopped n1 n2: /state/ deleted",
             "stopped n1 n2 n3: /log/ deleted",
             "stopped single: /log/tail deleted, /state/data.mdb older",
+            "crashed single: /log/ another, /state/data.mdb another",
             "crashed single: /identity zeroed");
     private static final Path MANUAL = Path.of("../docs/concepts/guarantees.md");
     private static final Map<String, Integer> TALLY = new TreeMap<>();

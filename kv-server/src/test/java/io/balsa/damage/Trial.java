@@ -33,7 +33,7 @@ final class Trial implements AutoCloseable {
         RECOVERED,
         /** The cluster stopped with a diagnosis, but its advice did not bring all writes back. */
         DIAGNOSED,
-        /** The cluster served a state that lacks a write. */
+        /** The cluster served a state that lacks a write, or took another cluster's for its own. */
         LOST
     }
 
@@ -125,9 +125,15 @@ final class Trial implements AutoCloseable {
                 && nodes.stream().filter(node -> running.containsKey(node.id)).anyMatch(node -> !hasAllWrites(node));
     }
 
-    private static boolean hasAllWrites(LocalNode node) {
-        return Stream.of(Recording.FIRST, Recording.SECOND, Recording.LAST)
-                .allMatch(until(() -> read(node.url))::contains);
+    private boolean hasAllWrites(LocalNode node) {
+        String keys = until(() -> waitsForForeignMembers(node) ? Optional.of("") : read(node.url));
+        return Stream.of(Recording.FIRST, Recording.SECOND, Recording.LAST).allMatch(keys::contains);
+    }
+
+    /** A single server that has accepted another cluster's files may have taken its member list from them. */
+    private boolean waitsForForeignMembers(LocalNode node) throws IOException, InterruptedException {
+        return given.hasForeignData()
+                && HTTP.read(URI.create(node.url), "/v1/cluster").body().contains("\"id\":\"n2\"");
     }
 
     private Outcome recover() throws Exception {
