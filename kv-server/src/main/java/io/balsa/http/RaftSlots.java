@@ -6,6 +6,7 @@ import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
+import java.nio.channels.NotYetConnectedException;
 import java.nio.channels.SocketChannel;
 import java.util.HashSet;
 import java.util.List;
@@ -60,8 +61,8 @@ public final class RaftSlots {
             } else if (channel instanceof AbstractNioChannel nio && nio.unsafe().ch() instanceof SocketChannel socket) {
                 socket.shutdownOutput();
             }
-        } catch (IOException closed) {
-            // The client has already disconnected.
+        } catch (IOException | NotYetConnectedException closed) {
+            // The client has already disconnected. Netty reports a reset connection as not yet connected.
         }
     }
 }
