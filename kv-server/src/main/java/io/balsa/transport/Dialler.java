@@ -52,9 +52,19 @@ final class Dialler {
     private Future<NetSocket> connect(HostAndPort address) {
         String host = address.host();
         return isIpAddress(host)
-                ? client.connect(address.port(), host)
+                ? connectInNextTask(address.port(), host)
                 : Future.fromCompletionStage(resolver.resolve(host), context)
-                        .compose(ip -> client.connect(address.port(), ip));
+                        .compose(ip -> connectInNextTask(address.port(), ip));
+    }
+
+    /**
+     * A socket that is opened while the loop handles a batch of epoll events can get the file descriptor of one that
+     * was just closed. Netty would give it that socket's pending event, and log a failed read.
+     */
+    private Future<NetSocket> connectInNextTask(int port, String ip) {
+        Promise<String> nextTask = ((ContextInternal) context).promise();
+        context.runOnContext(nothing -> nextTask.complete(ip));
+        return nextTask.future().compose(host -> client.connect(port, host));
     }
 
     static boolean isIpAddress(String host) {
