@@ -45,7 +45,7 @@ final class DiallerTest {
     void aNewSocketGetsNoEventOfTheOneThatItReplaces() throws Exception {
         warnings.start();
         nettyLog.addAppender(warnings);
-        try (ServerSocket listener = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             HostAndPort address = HostAndPort.create("127.0.0.1", listener.getLocalPort());
             List<NetSocket> sockets = List.of(
                     dialler.dial(address, false).await(),
