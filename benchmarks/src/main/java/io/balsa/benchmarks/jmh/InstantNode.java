@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** A single node that applies writes immediately on the caller's thread, so that only request handling is measured. */
 final class InstantNode implements Node {
     private static final NodeId SELF = new NodeId(1);
+    private static final Membership MEMBERSHIP = Membership.of(SELF);
     private static final long TERM = 1;
 
     private final KvStateMachine machine = new KvStateMachine(new TreeState());
@@ -71,7 +72,7 @@ final class InstantNode implements Node {
                 NodeStatus.Pending.NONE,
                 NodeStatus.ReadLease.OFF,
                 NodeStatus.Comparisons.NONE,
-                Membership.of(SELF),
+                MEMBERSHIP,
                 List.of(new NodeStatus.Member(SELF, index, 0)),
                 NodeStatus.Data.CURRENT);
     }
