@@ -302,8 +302,16 @@ final class TransferTest {
     @Test
     @Tag("extended")
     void backupsOfReleasedVersionsCanBeExported() {
-        for (String release :
-                List.of("3fc103a", "b45940f", "f99d68f", "008a0bd", "5b7b62d", "fd771f8f", "971c0307", "c2f4f8b2")) {
+        for (String release : List.of(
+                "3fc103a",
+                "b45940f",
+                "f99d68f",
+                "008a0bd",
+                "5b7b62d",
+                "fd771f8f",
+                "971c0307",
+                "c2f4f8b2",
+                "2dc84e28")) {
             String backup = "src/test/resources/released/" + release + "/all.backup";
             server.load(server.balsa("export", "--backup", backup).succeeded().out())
                     .succeeded();

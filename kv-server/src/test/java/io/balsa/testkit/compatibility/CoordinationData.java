@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes transactions, leases, locks, users, roles, tokens and history, and collects the requests that verify them later. */
+/** Writes transactions, leases, locks, users, roles, tokens, history and write sessions, and collects the requests that verify them later. */
 public final class CoordinationData {
     /** Lease time passes only while a server leads, so a recording does not age. */
     private static final String TTL = "60m";
@@ -21,6 +21,7 @@ public final class CoordinationData {
     private final boolean hasVersion6;
     private final boolean hasVersion7;
     private final boolean hasVersion8;
+    private final boolean hasVersion9;
     private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
@@ -34,6 +35,7 @@ public final class CoordinationData {
         this.hasVersion6 = Releases.hasVersion6(released.name());
         this.hasVersion7 = Releases.hasVersion7(released.name());
         this.hasVersion8 = Releases.hasVersion8(released.name());
+        this.hasVersion9 = Releases.hasVersion9(released.name());
         this.etcdPort = Ports.free();
     }
 
@@ -90,6 +92,26 @@ public final class CoordinationData {
                     Exchange.of("GET /v1/history", "").succeedAt(server).field("revision");
             Exchange.of("POST /v1/history/advance", "{\"revision\":" + (Long.parseLong(revision) + 1_000) + "}")
                     .succeedAt(server);
+        }
+        if (hasVersion9) {
+            writeSessions(server, name);
+        }
+    }
+
+    /** Leaves two sessions, with a small and a large outcome. The first write of each has been superseded. */
+    private void writeSessions(ServerProcess server, String name) throws IOException, InterruptedException {
+        Exchange.of("PUT /v1/kv/" + name + "/large", "v".repeat(2_048)).succeedAt(server);
+        List<String> bodies = List.of(
+                "{\"then\":[{\"incr\":{\"key\":\"%s/once\",\"by\":1}}]}".formatted(name),
+                "{\"then\":[{\"incr\":{\"key\":\"%1$s/once\",\"by\":1}},{\"get\":{\"key\":\"%1$s/large\"}}]}"
+                        .formatted(name));
+        for (String body : bodies) {
+            for (int sequence = 1; sequence <= 2; sequence++) {
+                String id = "%032x%016x%016x".formatted(body.hashCode(), sequence, 1);
+                Exchange write = Exchange.of("POST /v1/txn?writeId=" + id, body);
+                write.succeedAt(server);
+                retry(write);
+            }
         }
     }
 
@@ -226,7 +248,7 @@ public final class CoordinationData {
         }
     }
 
-    /** Adds a check that retrying an unauthenticated write with its idempotency key returns the first result. */
+    /** Adds a check that retrying an unauthenticated write with its idempotency key or write ID does not apply it again. */
     public void retry(Exchange write) {
         (isSupported ? retries : reads).add(write);
     }

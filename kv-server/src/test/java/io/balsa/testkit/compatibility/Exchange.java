@@ -52,6 +52,7 @@ public record Exchange(
             "Content-Type",
             "ETag",
             "Kv-Revision",
+            "Kv-Write-Since",
             "Location",
             "Raft-Consistency",
             "Raft-Leader",
@@ -216,6 +217,7 @@ public record Exchange(
         for (String name : HEADERS) {
             response.headers().firstValue(name).ifPresent(value -> found.put(name, value));
         }
+        found.replace("Kv-Write-Since", "<text>"); // A log index, which depends on timing.
         return new Exchange(requestLine, headers, body, response.statusCode(), found, normalize(response.body()));
     }
 

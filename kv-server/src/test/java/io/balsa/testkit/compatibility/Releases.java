@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 public final class Releases {
     public static final String FIRST = "2a941bb";
-    public static final String NEWEST = "c2f4f8b2";
+    public static final String NEWEST = "2dc84e28";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     public static final String RESTORED_REVISION = "7000000000000000";
@@ -54,6 +54,12 @@ public final class Releases {
     /** Returns whether the release has command version 8: advancing the revision, and deleting the user operator. */
     public static boolean hasVersion8(String commit) {
         return hasVersion7(commit) && !commit.equals("5b7b62d");
+    }
+
+    /** Returns whether the release has command version 9: write sessions. */
+    public static boolean hasVersion9(String commit) {
+        return hasVersion8(commit)
+                && !List.of("fd771f8f", "971c0307", "c2f4f8b2").contains(commit);
     }
 
     /** Returns whether the release predates transactions, leases, locks, users and backups. */

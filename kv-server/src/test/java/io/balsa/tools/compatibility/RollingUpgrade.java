@@ -104,7 +104,7 @@ final class RollingUpgrade implements AutoCloseable {
                 if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
                     violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
                 }
-                violations.addAll(SessionsCheck.write(running.values(), true, false));
+                violations.addAll(SessionsCheck.write(running.values(), true, hasSessions()));
                 replace(step.id(), step.build(), step.isWiped(), load);
                 if (held != null) {
                     held.verify();
@@ -151,7 +151,7 @@ final class RollingUpgrade implements AutoCloseable {
             throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         if (Releases.hasVersion7(released.name())) {
-            violations.addAll(SessionsCheck.write(running.values(), false, false));
+            violations.addAll(SessionsCheck.write(running.values(), false, hasSessions()));
             replace("n1", released, false, load);
             violations.addAll(writeAndReplay(history));
             replace("n1", current, false, load);
@@ -160,12 +160,18 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
-    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it once write sessions are active. */
+    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it if it lacks write sessions. */
     private List<String> checkDowngrade() throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>(SessionsCheck.write(running.values(), true, true));
         released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        violations.addAll(checkStateIsRejected("uses commands of version 9"));
+        if (!hasSessions()) {
+            violations.addAll(checkStateIsRejected("uses commands of version 9"));
+        }
         return violations;
+    }
+
+    private boolean hasSessions() {
+        return Releases.hasVersion9(released.name());
     }
 
     private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
