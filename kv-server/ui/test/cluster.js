@@ -30,6 +30,9 @@ export function urlOf(id) {
   return `http://127.0.0.1:${basePort + Number(id.slice(1)) - 1}`;
 }
 
+/** The etcd port of n1. */
+export const etcdUrl = `http://127.0.0.1:${need('CLUSTER_ETCD_PORT')}`;
+
 /** @param {() => Promise<boolean>} condition */
 export async function until(condition) {
   for (let left = TRIES; !(await condition()); left--) {

@@ -1,38 +1,56 @@
 package io.balsa.admission;
 
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects cross-site request forgery (CSRF). Before a browser sends a page's PUT, DELETE or JSON to another site, it
- * makes a CORS preflight request, which Balsa never grants. A POST of plain text or of a form needs no preflight (Fetch
- * Standard, "CORS-safelisted request-header"), so the server must reject it.
+ * Detects cross-site request forgery (CSRF). Before a browser sends a page's PUT or DELETE to another origin, it makes a
+ * CORS preflight request, which Balsa never grants. Many kinds of POST need no preflight, so the server must reject them.
+ *
+ * <p>{@code Sec-Fetch-Site} decides if it is present. Browsers omit it on plain HTTP, except to loopback addresses, and
+ * {@code Origin} must then match {@code Host}.
  */
 public final class CrossSiteGuard {
+    /**
+     * The API's types. They always need a preflight, so a page that sent one has the same origin, even if a proxy has
+     * changed {@code Host}.
+     */
+    private static final Set<String> PREFLIGHTED_TYPES =
+            Set.of("application/json", "application/octet-stream", "application/vnd.balsa.batch");
+
+    /** Browsers send these themselves, without a preflight, and cannot be relied on to add {@code Origin}. */
+    private static final Set<String> BROWSER_TYPES = Set.of(
+            "application/csp-report",
+            "application/expect-ct-report+json",
+            "application/ocsp-request",
+            "application/xss-auditor-report",
+            "text/ping");
+
     private CrossSiteGuard() {}
 
     /** Returns whether to reject a POST with these values of Origin, Content-Type, Sec-Fetch-Site and Host. */
     public static boolean rejectsPost(
-            String origin, @Nullable String contentType, @Nullable String fetchSite, @Nullable String host) {
-        if (needsPreflight(contentType)) {
-            return false;
+            @Nullable String origin, @Nullable String contentType, @Nullable String fetchSite, @Nullable String host) {
+        if (fetchSite != null) {
+            return !fetchSite.equals("same-origin") && !fetchSite.equals("none");
         }
-        return fetchSite == null
-                ? !originMatchesHost(origin, host)
-                : !fetchSite.equals("same-origin") && !fetchSite.equals("none");
+        String type = mediaType(contentType);
+        if (origin == null) {
+            return BROWSER_TYPES.contains(type);
+        }
+        return !PREFLIGHTED_TYPES.contains(type) && !originMatchesHost(origin, host);
     }
 
-    private static boolean needsPreflight(@Nullable String contentType) {
+    private static String mediaType(@Nullable String contentType) {
         if (contentType == null) {
-            return false;
+            return "";
         }
-        String type = contentType.toLowerCase(Locale.ROOT);
-        return !type.startsWith("text/plain")
-                && !type.startsWith("multipart/form-data")
-                && !type.startsWith("application/x-www-form-urlencoded");
+        int parameters = contentType.indexOf(';');
+        String type = parameters < 0 ? contentType : contentType.substring(0, parameters);
+        return type.strip().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns whether the Origin header matches the Host. Needed on plain HTTP, where browsers omit Sec-Fetch-Site. */
     private static boolean originMatchesHost(String origin, @Nullable String host) {
         int authority = origin.indexOf("://") + 3;
         return host != null && authority > 2 && origin.substring(authority).equalsIgnoreCase(host);

@@ -105,10 +105,8 @@ public final class Exchange {
         route = found;
         found.check(given, read);
         String origin = read.origin();
-        if (origin != null
-                && isPost
-                && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
-            throw new Refused(Problem.crossSite(origin));
+        if (isPost && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
+            throw new Refused(Problem.crossSite(origin == null ? "a web page" : origin));
         }
         return found;
     }

@@ -34,6 +34,11 @@ class CrossSiteTest {
                 FORM,
                 "content-type: Application/X-WWW-form-urlencoded\r\n",
                 "Content-Type: multipart/form-data; boundary=x\r\n",
+                "Content-Type: application/csp-report\r\n",
+                "Content-Type: text/ping\r\n",
+                "Content-Type: application/json-report\r\n",
+                "Content-Type: text/plain; application/json\r\n",
+                "Content-Type: application/json\r\nSec-Fetch-Site: cross-site\r\n",
                 FORM + "Sec-Fetch-Site: cross-site\r\n",
                 FORM + "Sec-Fetch-Site: same-site\r\n"
             })
@@ -44,11 +49,25 @@ class CrossSiteTest {
         assertThat(keys()).isEqualTo(before);
     }
 
-    /** The last one came through a proxy that names the server in its own way. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Sec-Fetch-Site: cross-site", "Content-Type: application/csp-report", "Content-Type: text/ping"})
+    void browserPostWithoutAnOriginIsRejected(String header) throws IOException {
+        int before = keys();
+        assertThat(post(header + "\r\n")).startsWith("HTTP/1.1 403 ").contains("\"code\":\"cross_site\"");
+        assertThat(keys()).isEqualTo(before);
+    }
+
+    /** Those with a foreign origin came from a browser extension, or through a proxy that names the server in its own way. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 FORM,
+                "Content-Type: application/x-www-form-urlencoded\r\n",
+                "Content-Type: application/xml\r\n",
+                FORM + "Origin: chrome-extension://tool\r\nSec-Fetch-Site: none\r\n",
+                STRANGER + "Content-Type: application/octet-stream\r\n",
+                STRANGER + "Content-Type: Application/JSON ; charset=utf-8\r\n",
                 FORM + "Origin: http://h:1\r\n",
                 FORM + "Origin: https://H:1\r\n",
                 FORM + STRANGER + "Sec-Fetch-Site: same-origin\r\n"

@@ -38,8 +38,8 @@ final class CallDispatcher {
             StatusCode.FAILED_PRECONDITION.error("this port requires TLS; connect with https://");
     private static final RpcError ONE_HOST =
             StatusCode.INVALID_ARGUMENT.error("a request must have exactly one Host header");
-    private static final RpcError CROSS_SITE =
-            StatusCode.PERMISSION_DENIED.error("requests from web pages must have Content-Type: application/json");
+    private static final RpcError CROSS_SITE = StatusCode.PERMISSION_DENIED.error(
+            "requests from web pages must have the same origin, and Content-Type: application/json");
 
     final ServerEnvironment environment;
     final CallLimit calls;
@@ -137,8 +137,7 @@ final class CallDispatcher {
 
     private static boolean isCrossSite(HttpServerRequest request, @Nullable String type) {
         String origin = request.getHeader(HttpHeaders.ORIGIN);
-        return origin != null
-                && request.method().equals(HttpMethod.POST)
+        return request.method().equals(HttpMethod.POST)
                 && CrossSiteGuard.rejectsPost(
                         origin, type, request.getHeader("sec-fetch-site"), request.getHeader(HttpHeaders.HOST));
     }

@@ -636,14 +636,16 @@ final class EtcdServerTest {
 
     @Test
     void webPagesOfOtherSitesCannotPost() throws IOException {
-        try (Socket socket = socket(echo.port)) {
-            socket.getOutputStream()
-                    .write(("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nOrigin: http://other.test\r\nConnection: close\r\n"
-                                    + "Content-Type: text/plain\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}")
-                            .getBytes(StandardCharsets.UTF_8));
-            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
-                    .isEqualTo("HTTP/1.1 403");
+        for (String headers : List.of(
+                "Origin: http://other.test\r\nContent-Type: text/plain",
+                "Origin: http://other.test\r\nContent-Type: application/csp-report",
+                "Content-Type: text/ping",
+                "Sec-Fetch-Site: cross-site\r\nContent-Type: application/json")) {
+            assertThat(putWithLengthIn(headers + "\r\nContent-Length"))
+                    .as(headers)
+                    .startsWith("HTTP/1.1 403");
         }
+        assertThat(putWithLengthIn("Origin: http://a\r\nContent-Length")).startsWith("HTTP/1.1 200");
     }
 
     @Test
