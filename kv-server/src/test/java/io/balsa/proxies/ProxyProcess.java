@@ -22,6 +22,9 @@ final class ProxyProcess implements AutoCloseable {
         SHIPPED_HAPROXY,
         NGINX,
         NGINX_WITH_SLASH,
+        NGINX_WITH_PROXIED_PAGE,
+        NGINX_WITH_MISSING_PAGE,
+        NGINX_WITH_PAGE_URL,
         APACHE
     }
 
@@ -50,8 +53,12 @@ final class ProxyProcess implements AutoCloseable {
             case SHIPPED_NGINX -> nginx(shipped("nginx.conf", servers));
             case SHIPPED_HAPROXY ->
                 List.of("haproxy", "-db", "-dW", "-n", "200", "-f", write(shipped("haproxy.cfg", servers)));
-            case NGINX -> nginx(proxyPass(servers.get(0)));
-            case NGINX_WITH_SLASH -> nginx(proxyPass(servers.get(0) + "/"));
+            case NGINX -> nginx(proxyPass(servers.get(0), ""));
+            case NGINX_WITH_SLASH -> nginx(proxyPass(servers.get(0) + "/", ""));
+            case NGINX_WITH_PROXIED_PAGE -> nginx(proxyPass(servers.get(0), "error_page 502 /50x.html;"));
+            case NGINX_WITH_MISSING_PAGE ->
+                nginx(proxyPass(servers.get(0), "error_page 502 /50x.html; location = /50x.html { root .; }"));
+            case NGINX_WITH_PAGE_URL -> nginx(proxyPass(servers.get(0), "error_page 502 " + url() + "/sorry;"));
             case APACHE -> apache(servers.get(0));
         };
     }
@@ -66,8 +73,9 @@ final class ProxyProcess implements AutoCloseable {
         return text;
     }
 
-    private String proxyPass(String target) {
-        return "server { listen 127.0.0.1:%d; location / { proxy_pass http://%s; } }".formatted(port, target);
+    private String proxyPass(String target, String directives) {
+        return "server { listen 127.0.0.1:%d; location / { proxy_pass http://%s; } %s }"
+                .formatted(port, target, directives);
     }
 
     private List<String> nginx(String site) throws IOException {

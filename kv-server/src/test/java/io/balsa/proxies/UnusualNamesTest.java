@@ -58,7 +58,7 @@ final class UnusualNamesTest {
     private static final Duration BRIEFLY = Duration.ofMillis(100);
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*PAGE.*")
     void namesArriveUnchanged(Setup setup, @TempDir Path directory) throws Exception {
         try (LocalNode node = new LocalNode(directory, "n1")) {
             node.start(LocalNode.SOLE_VOTER);
