@@ -91,6 +91,13 @@ public record Build(String name, List<String> java) {
         return server("n1", data, log, Ports.free(), raftPort, more.toArray(String[]::new));
     }
 
+    /** Kills all child processes when this JVM exits, even after a failure. */
+    public static void killServersOnExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+    }
+
     /** Starts a server and waits until it is ready. */
     public static void start(ServerProcess server) throws IOException, InterruptedException {
         KvHttp http = new KvHttp();

@@ -22,10 +22,7 @@ public final class Compatibility {
         Build released = Build.of(commit, Path.of(arguments[2]));
         Build current = Build.of("the current build", Path.of(arguments[3]));
         Path work = Path.of(arguments[4]);
-        // Kill all servers on exit, even after a failure.
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        Build.killServersOnExit();
         if (arguments[0].equals("record")) {
             record(released, work, Releases.folder(commit));
         } else if (arguments[0].equals("full-disk")) {
