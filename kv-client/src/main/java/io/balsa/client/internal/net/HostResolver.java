@@ -1,7 +1,11 @@
 package io.balsa.client.internal.net;
 
+import io.netty.resolver.HostsFileEntriesProvider;
+import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +19,6 @@ public final class HostResolver {
     public interface Resolver {
         InetAddress[] allByName(String host) throws UnknownHostException;
     }
-
-    /** Unlike DNS, the JDK's reader of a custom hosts file can be case-sensitive. */
-    private static final boolean IGNORES_CASE = System.getProperty("jdk.net.hosts.file") == null;
 
     private final Resolver resolver;
     private final ExecutorService threads;
@@ -44,12 +45,9 @@ public final class HostResolver {
             return earlier;
         }
         try {
-            String name = bypassCache && IGNORES_CASE
-                    ? withVariedCase(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))
-                    : host;
             threads.execute(() -> {
                 try {
-                    List<InetAddress> addresses = List.of(resolver.allByName(name));
+                    List<InetAddress> addresses = bypassCache ? uncached(host) : List.of(resolver.allByName(host));
                     inFlight.remove(lookup, begun);
                     begun.complete(addresses);
                 } catch (UnknownHostException | RuntimeException | Error unknown) {
@@ -62,6 +60,22 @@ public final class HostResolver {
             begun.completeExceptionally(notStarted);
         }
         return begun;
+    }
+
+    private List<InetAddress> uncached(String host) throws UnknownHostException {
+        String hostsFile = System.getProperty("jdk.net.hosts.file");
+        if (hostsFile == null) {
+            return List.of(resolver.allByName(withVariedCase(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))));
+        }
+        // Unlike DNS, the JDK's reader of a custom hosts file can be case-sensitive, so another spelling would fail.
+        HostsFileEntriesProvider entries =
+                HostsFileEntriesProvider.parser().parseSilently(new File(hostsFile), StandardCharsets.UTF_8);
+        List<InetAddress> listed = new ArrayList<>(entries.ipv4Entries().getOrDefault(host, List.of()));
+        listed.addAll(entries.ipv6Entries().getOrDefault(host, List.of()));
+        if (listed.isEmpty()) {
+            throw new UnknownHostException(host + " is not in " + hostsFile);
+        }
+        return listed;
     }
 
     /**
