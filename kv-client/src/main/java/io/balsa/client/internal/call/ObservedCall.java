@@ -102,5 +102,15 @@ public final class ObservedCall {
         public boolean abortUnsent(String why) {
             return exchange.abortUnsent(why);
         }
+
+        @Override
+        public void markOverdue() {
+            exchange.markOverdue();
+        }
+
+        @Override
+        public HttpTransport.Transfer transfer() {
+            return exchange.transfer();
+        }
     }
 }

@@ -85,7 +85,7 @@ public final class SingleServerCalls implements AutoCloseable {
             throws TransportException, TimeoutException, InterruptedException {
         HttpTransport.Exchange exchange = transport.open(
                 Endpoint.parse(url),
-                new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY, cluster));
+                new HttpTransport.Request("GET", target, headers, HttpTransport.Request.NO_BODY).expecting(cluster));
         exchange.start();
         try {
             return FutureWaits.get(exchange.reply(), timeout.toNanos());

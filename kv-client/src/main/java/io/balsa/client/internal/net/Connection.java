@@ -9,6 +9,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
@@ -38,7 +41,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final long RECONNECT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final int LINE_BYTES_MAX = 4 << 10;
     private static final int HEADERS_BYTES_MAX = 64 << 10;
-    private static final int CHUNK_BYTES_MAX = 64 << 10;
+    static final int CHUNK_BYTES_MAX = 64 << 10;
 
     /** The size limit of a response. The largest response is one page, which the servers keep far smaller. */
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
@@ -109,9 +112,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         exchange = next;
         next.carrier = this;
-        written =
-                channel.writeAndFlush(request(next.request, hostHeader, bytes)).addListener(failUnlessSent);
+        FullHttpRequest request = request(next.request, hostHeader, bytes);
+        written = (bytes.length <= CHUNK_BYTES_MAX ? channel.writeAndFlush(request) : writeInParts(request, next))
+                .addListener(failUnlessSent);
         return true;
+    }
+
+    /** Writes a large request in parts, whose completion distinguishes a slow link from a hung server. */
+    private ChannelFuture writeInParts(FullHttpRequest request, NettyExchange sending) {
+        var unused = channel.write(
+                new DefaultHttpRequest(request.protocolVersion(), request.method(), request.uri(), request.headers()));
+        ByteBuf rest = request.content();
+        while (rest.readableBytes() > CHUNK_BYTES_MAX) {
+            channel.write(new DefaultHttpContent(rest.readRetainedSlice(CHUNK_BYTES_MAX)))
+                    .addListener(part -> sending.advanced());
+        }
+        return channel.writeAndFlush(new DefaultLastHttpContent(rest));
     }
 
     private void failUnlessSent(ChannelFuture sent) {
@@ -122,7 +138,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     static FullHttpRequest request(HttpTransport.Request from, String hostHeader, byte[] bytes) {
         FullHttpRequest request = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.valueOf(from.method()), from.target(), Unpooled.wrappedBuffer(bytes));
+                HttpVersion.HTTP_1_1,
+                HttpMethod.valueOf(from.method()),
+                from.finalTarget(),
+                Unpooled.wrappedBuffer(bytes));
         from.headers().forEach(request.headers()::set);
         request.headers().set(HttpHeaderNames.HOST, hostHeader);
         String uuid = from.cluster() == null ? "" : from.cluster().uuid();
@@ -167,6 +186,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             append(part.content());
             if (message instanceof LastHttpContent && exchange != null) {
                 end(exchange, head);
+            } else if (exchange != null) {
+                exchange.advanced();
             }
         }
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pool of connections to one endpoint. A bounded number of exchanges run at a time, each with exclusive use of a
  * connection until its response is complete. The others wait in a queue, which the caller must bound, and are skipped
- * if they are aborted. Except for {@link #enter}, {@link #abandon} and {@link #connect}, all methods are confined to
- * the event loop.
+ * if they are aborted. Except for {@link #enter}, {@link #abandon}, {@link #markOverdue} and {@link #connect}, all
+ * methods are confined to the event loop.
  */
 final class ConnectionPool {
     /** The idle timeout. It is well below the servers' own, so that no request races with a server's idle close. */
@@ -43,6 +43,9 @@ final class ConnectionPool {
      */
     private List<NettyExchange> suspects = List.of();
 
+    /** The exchanges that have given up their slots but not their connections. They have the same limit. */
+    private final Set<NettyExchange> overdue = new HashSet<>();
+
     private long checkedAtNanos = System.nanoTime();
     private boolean isIdleCheckScheduled;
 
@@ -63,12 +66,26 @@ final class ConnectionPool {
 
     /** Closes the exchange's connection, unless the exchange has already released it. */
     void abandon(NettyExchange exchange) {
+        avoidAddressOf(exchange, Connection::close);
+    }
+
+    /** Frees the exchange's slot, so that requests to a hung server cannot block their own retries. */
+    void markOverdue(NettyExchange exchange) {
+        avoidAddressOf(exchange, carrier -> {
+            if (overdue.size() < connectionsMax && busy.remove(exchange)) {
+                overdue.add(exchange);
+                serve();
+            }
+        });
+    }
+
+    private void avoidAddressOf(NettyExchange exchange, Consumer<Connection> then) {
         try {
             loop.execute(() -> {
                 Connection carrier = exchange.carrier;
                 if (carrier != null) {
                     unresponsive(carrier.channel());
-                    carrier.close();
+                    then.accept(carrier);
                 }
             });
         } catch (RejectedExecutionException ended) {
@@ -216,7 +233,9 @@ final class ConnectionPool {
     }
 
     private void releaseSlot(NettyExchange ended) {
-        busy.remove(ended);
+        if (!busy.remove(ended)) {
+            overdue.remove(ended);
+        }
         serve();
     }
 

@@ -58,28 +58,41 @@ public interface HttpTransport extends AutoCloseable {
      * @param target the percent-encoded path and query
      * @param body called once a connection is available; the result may be empty and must not be modified
      * @param cluster the cluster that must serve the request, or null for any
+     * @param lateParameter supplies a further query parameter once a connection is available, or is null
      */
     record Request(
             String method,
             String target,
             Map<String, String> headers,
             Supplier<byte[]> body,
-            @Nullable ExpectedCluster cluster) {
+            @Nullable ExpectedCluster cluster,
+            @Nullable Supplier<String> lateParameter) {
         public static final Supplier<byte[]> NO_BODY = () -> new byte[0];
 
         public Request(String method, String target, Map<String, String> headers, Supplier<byte[]> body) {
-            this(method, target, headers, body, null);
+            this(method, target, headers, body, null, null);
         }
 
         /** Returns a copy that fails with {@link TransportException} at a server of another cluster. */
         public Request expecting(@Nullable ExpectedCluster expected) {
-            return new Request(method, target, headers, body, expected);
+            return new Request(method, target, headers, body, expected, lateParameter);
         }
 
         public Request with(Map<String, String> more) {
             Map<String, String> all = new HashMap<>(more);
             all.putAll(headers);
-            return new Request(method, target, all, body, cluster);
+            return withHeaders(all);
+        }
+
+        Request withHeaders(Map<String, String> all) {
+            return new Request(method, target, all, body, cluster, lateParameter);
+        }
+
+        /** Returns the target with the late parameter. Call this only to send the request. */
+        public String finalTarget() {
+            return lateParameter == null
+                    ? target
+                    : target + (target.indexOf('?') < 0 ? '?' : '&') + lateParameter.get();
         }
 
         /** Omits the headers, which may contain the token. */
@@ -138,6 +151,25 @@ public interface HttpTransport extends AutoCloseable {
          * Fails the exchange with the reason {@code why} if nothing has been sent yet, and returns whether it did so.
          */
         boolean abortUnsent(String why);
+
+        /**
+         * Lets a request that was sent keep waiting for its response, without holding back other requests. Those avoid
+         * its address, if the host name has several.
+         */
+        default void markOverdue() {}
+
+        default Transfer transfer() {
+            return Transfer.SMALL;
+        }
+    }
+
+    /** How much of the link an unfinished exchange uses. */
+    enum Transfer {
+        SMALL,
+        /** The request is large, and buffers may hide its progress. */
+        LARGE,
+        /** A part of the request or response was transferred in the second half of the time so far. */
+        ADVANCING
     }
 
     /**

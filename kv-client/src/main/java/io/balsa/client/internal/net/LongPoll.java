@@ -86,6 +86,12 @@ public final class LongPoll implements HttpTransport.Exchange {
         }
     }
 
+    /** Aborts the request, because its retry waits for the same event. */
+    @Override
+    public void markOverdue() {
+        abort();
+    }
+
     /** Returns false, because a long poll is never queued and counts as sent once it starts. */
     @Override
     public boolean abortUnsent(String why) {

@@ -21,6 +21,9 @@ final class NettyExchange implements HttpTransport.Exchange {
     // Guarded by this.
     private boolean maybeSent;
     private @Nullable String abortReason;
+    private boolean isLarge;
+    private long sentAtNanos;
+    private long advancedAtNanos;
 
     NettyExchange(NettyTransport transport, ConnectionPool connections, HttpTransport.Request request) {
         this.transport = transport;
@@ -51,6 +54,9 @@ final class NettyExchange implements HttpTransport.Exchange {
             try {
                 byte[] body = request.body().get();
                 maybeSent = true;
+                isLarge = body.length > Connection.CHUNK_BYTES_MAX;
+                sentAtNanos = System.nanoTime();
+                advancedAtNanos = sentAtNanos;
                 return body;
             } catch (RuntimeException broken) {
                 failure = broken;
@@ -58,6 +64,24 @@ final class NettyExchange implements HttpTransport.Exchange {
         }
         fail("cannot build the request body: " + failure.getMessage(), failure);
         return null;
+    }
+
+    /** Records that a part of a body was written or read. */
+    synchronized void advanced() {
+        advancedAtNanos = System.nanoTime();
+    }
+
+    @Override
+    public synchronized HttpTransport.Transfer transfer() {
+        if (maybeSent && System.nanoTime() - advancedAtNanos < advancedAtNanos - sentAtNanos) {
+            return HttpTransport.Transfer.ADVANCING;
+        }
+        return isLarge ? HttpTransport.Transfer.LARGE : HttpTransport.Transfer.SMALL;
+    }
+
+    @Override
+    public void markOverdue() {
+        connections.markOverdue(this);
     }
 
     void complete(HttpTransport.Reply response) {

@@ -16,7 +16,7 @@ public final class TokenTransport implements HttpTransport {
     private Request withToken(Request request) {
         Map<String, String> headers = new HashMap<>(request.headers());
         headers.put("Authorization", "Bearer " + credentials.token());
-        return new Request(request.method(), request.target(), headers, request.body(), request.cluster());
+        return request.withHeaders(headers);
     }
 
     @Override

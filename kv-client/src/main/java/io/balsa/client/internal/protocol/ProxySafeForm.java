@@ -28,7 +28,8 @@ public final class ProxySafeForm {
             target += (target.indexOf('?') < 0 ? "?method=" : "&method=") + method;
             method = "POST";
         }
-        return new HttpTransport.Request(method, target, request.headers(), request.body(), request.cluster());
+        return new HttpTransport.Request(
+                method, target, request.headers(), request.body(), request.cluster(), request.lateParameter());
     }
 
     private static String withNameInQuery(String target) {

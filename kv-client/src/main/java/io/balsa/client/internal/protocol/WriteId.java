@@ -41,7 +41,7 @@ public record WriteId(UUID session, long sequence, long since) {
             headers.remove(Precondition.SINCE);
         }
         String target = request.target() + (request.target().indexOf('?') < 0 ? "?writeId=" : "&writeId=") + toHex();
-        return new HttpTransport.Request(request.method(), target, headers, request.body(), request.cluster());
+        return new HttpTransport.Request(request.method(), target, headers, request.body(), request.cluster(), null);
     }
 
     /** Returns whether a write with an ID was rejected because some server runs an older release. */
