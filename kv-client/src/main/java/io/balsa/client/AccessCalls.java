@@ -165,7 +165,7 @@ final class AccessCalls {
                         () -> new HttpTransport.Request(method, target, headers, () -> body),
                         null,
                         decoder),
-                options);
+                options.withoutIdempotencyKey());
     }
 
     private static String path(String what, String parent, String name) {

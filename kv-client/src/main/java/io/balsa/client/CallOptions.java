@@ -70,6 +70,11 @@ record CallOptions(
                 allowsSession && !hasOwnKey);
     }
 
+    /** Returns the options for a write whose route takes no idempotency key, so that it is not retried as if it did. */
+    CallOptions withoutIdempotencyKey() {
+        return new CallOptions(deadline, consistency, null, lifetime, fence, newestRevision, false);
+    }
+
     /** Returns the HTTP headers of a write that is not batched. */
     Map<String, String> headers(Precondition condition) {
         Map<String, String> headers = condition.headers(idempotencyKey);

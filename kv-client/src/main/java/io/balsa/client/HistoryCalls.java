@@ -103,6 +103,7 @@ final class HistoryCalls {
         String target = RequestTarget.path(path).withTimeout(options.deadline()).toString();
         HttpTransport.Request request = new HttpTransport.Request(method, target, JSON, () -> JsonBytes.ascii(body));
         return new Calls.Call<>(
-                new Operation<>(verb, null, false, false, () -> request, null, HistoryResponses::status), options);
+                new Operation<>(verb, null, false, false, () -> request, null, HistoryResponses::status),
+                options.withoutIdempotencyKey());
     }
 }

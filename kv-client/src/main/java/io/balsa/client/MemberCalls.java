@@ -51,7 +51,7 @@ final class MemberCalls {
                         target == null ? null : Key.of(target),
                         () -> new HttpTransport.Request("POST", full, Map.of(), () -> body),
                         StatusResponses::newLeader),
-                options);
+                options.withoutIdempotencyKey());
     }
 
     private static Calls.Call<ClusterStatus> change(
@@ -73,7 +73,7 @@ final class MemberCalls {
                         () -> new HttpTransport.Request(method, full, headers, () -> body),
                         null,
                         StatusResponses::cluster),
-                options);
+                options.withoutIdempotencyKey());
     }
 
     private static String path(String id) {
