@@ -56,6 +56,16 @@ class SessionTableTest {
     }
 
     @Test
+    void sessionThatKeepsWritingOutlivesNewerOnes() {
+        for (int round = 1; round <= 2 * SESSIONS_MAX; round++) {
+            Command write = write(1, 1, round, PUT);
+            Outcome outcome = apply(write);
+            apply(write(9, round, 1, PUT));
+            assertThat(apply(write)).isEqualTo(outcome);
+        }
+    }
+
+    @Test
     void evictionsAffectNeitherAnIdleClientNorIdempotencyKeys() {
         Command keyed = new Command.Idempotent(new IdempotencyKey("own"), PUT);
         Outcome first = apply(keyed);

@@ -48,6 +48,15 @@ final class ClusterSurveyTest {
         assertThat(endpoints.cluster().uuid()).isEqualTo("other");
     }
 
+    @Test
+    void staysWhileItsOwnClusterRespondsWithoutALeader() {
+        meet("other", "other", 1_000);
+        assertThat(endpoints.cluster().check(SECOND, "own", false)).isNull();
+        meet("other", "other", 2_300);
+
+        assertThat(survey.met("other")).contains("still responds");
+    }
+
     @ParameterizedTest
     @CsvSource({"leftover, 1000", "leftover, 3200", "other, 1000", "other, 3200"})
     void sightingCountsDuringAndJustAfterAnotherSurvey(String earlier, int millis) {
