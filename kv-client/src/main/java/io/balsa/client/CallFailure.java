@@ -26,22 +26,11 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybe
     /**
      * Builds the exception for a non-retryable rejection.
      *
-     * <p>A failed precondition or a rejected fencing token proves that the write was not applied, even if an earlier
-     * attempt had an unknown outcome. All attempts carry the same ID or key, so if one had been applied, the
-     * server would have returned its result instead of the rejection.
-     *
      * @param credentials the credentials that the client sent
      */
     BalsaException refusal(String code, Outcome.Refused refused, TokenSource credentials) {
         String why = refused.text();
         Problem problem = refused.problem();
-        if (code.equals("precondition_failed")) {
-            return new PreconditionFailedException(
-                    message("the condition failed", why), attempts, problem.modRevision(), null);
-        }
-        if (code.equals("fence_lost")) {
-            return new FenceLostException(message(NOT_APPLIED, why), attempts, null);
-        }
         if (code.equals(Problem.UNAUTHENTICATED)) {
             why = "not authenticated (the client sent " + credentials + "): " + why;
         }
@@ -49,6 +38,10 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybe
             return failure(code, why, null);
         }
         return switch (code) {
+            case "precondition_failed" ->
+                new PreconditionFailedException(
+                        message("the condition failed", why), attempts, problem.modRevision(), null);
+            case "fence_lost" -> new FenceLostException(message(NOT_APPLIED, why), attempts, null);
             case "space_quota" ->
                 new SpaceQuotaException(message(NOT_APPLIED, why), attempts, problem.limit(), problem.actual(), null);
             case "compacted" ->

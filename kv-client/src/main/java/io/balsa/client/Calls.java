@@ -17,6 +17,7 @@ import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
+import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
@@ -60,7 +61,7 @@ final class Calls implements AutoCloseable {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
-    private final LeaderSearch leaderSearch;
+    private final Invocation.Shared shared;
     private final LeaderMonitor leaderMonitor;
     private final Watches watches;
     private final Leases leases;
@@ -158,7 +159,9 @@ final class Calls implements AutoCloseable {
             endpoints.recordTerm(endpoint, term);
             discovery.start();
         });
-        this.leaderSearch = new LeaderSearch(endpoints, transport, clock);
+        LeaderSearch leaderSearch = new LeaderSearch(endpoints, transport, rawTransport, clock);
+        StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
+        this.shared = new Invocation.Shared(leaderSearch, statusCheck, credentials, clock);
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(clock, threads);
@@ -269,7 +272,7 @@ final class Calls implements AutoCloseable {
         Call<T> sent = observed == null ? call : call.with(observed.withObserverHeaders(call.operation()));
         Sender chosen = call.operation().isRenewal() ? renewals.forOneCall() : by;
         Sender reporting = observed == null ? chosen : observed.reporting(chosen);
-        return new Invocation<>(sent, targets, leaderSearch, reporting, credentials, clock);
+        return new Invocation<>(sent, targets, reporting, shared);
     }
 
     private static <T> CompletableFuture<T> reported(@Nullable ObservedCall observed, CompletableFuture<T> result) {

@@ -233,7 +233,8 @@ public final class ClientBuilder {
 
     /**
      * Sets the size of the connection pool for each server. Further calls wait for a free connection. The default is
-     * 64. Lease renewals have a second pool with the same limit.
+     * 64. Lease renewals have a second pool with the same limit. As many again can stay open for slow requests
+     * that are being retried.
      *
      * @param connections the maximum number of pooled connections
      * @return this builder

@@ -6,24 +6,26 @@ import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TransportException;
-import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
-import io.balsa.client.internal.protocol.Problem;
-import io.balsa.client.internal.protocol.ProxySafeForm;
 import io.balsa.client.internal.protocol.Responses;
-import io.balsa.client.internal.protocol.WriteId;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.FutureWaits;
-import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.write.Verdict;
+import io.balsa.client.internal.write.Verdict.Step;
+import io.balsa.client.internal.write.WriteFate;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,11 +33,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one call: selects servers, follows redirects, retries when that is safe, and enforces the deadline.
+ * Executes one call: selects servers, times the attempts and enforces the deadline. Its {@link WriteFate} decides what
+ * each attempt sends, and what follows it.
  *
- * <p>Responses, timeouts and cancellation can arrive on any thread. At most one attempt is current. Events of earlier
- * attempts are ignored, except a late success of a lease renewal (see {@link #overdue}). {@code result} is never
- * completed while the lock is held, because that runs application callbacks.
+ * <p>Responses, timeouts and cancellation can arrive on any thread. At most one attempt is current. An earlier one can
+ * still end the call if it is {@link #overdue}. {@code result} is never completed while the lock is held, because that
+ * runs application callbacks.
  */
 final class Invocation<T> {
     /** Prevents a tight redirect loop while two servers name each other as leader during a leader change. */
@@ -46,6 +49,9 @@ final class Invocation<T> {
      */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
+    /** The first overdue attempt may be at a hung leader, and the second at its slow successor. */
+    private static final int OVERDUE_MAX = 2;
+
     /** A call is stuck if it is still tracked this many supervisor ticks after its deadline or completion. */
     private static final int LATE_TICKS_MAX = 10;
 
@@ -54,6 +60,7 @@ final class Invocation<T> {
         /** Nothing: a thread is choosing the next step, at the start or after an attempt. */
         DECIDING,
         SEARCHING_LEADER,
+        CHECKING_STATUS,
         AWAITING_RESPONSE,
         BACKING_OFF,
         RELOADING_TOKEN,
@@ -61,16 +68,30 @@ final class Invocation<T> {
         ENDED
     }
 
+    /** What all calls of a client share. */
+    record Shared(LeaderSearch leaderSearch, StatusCheck statusCheck, TokenSource credentials, Scheduler timer) {}
+
+    /**
+     * An attempt that waits for its response.
+     *
+     * @param tokenReadAtNanos when it read the token, in real time as {@link TokenSource} measures it
+     */
+    private record OpenAttempt(
+            WriteFate.Sending sending,
+            HttpTransport.Exchange exchange,
+            Cluster cluster,
+            long sentAtNanos,
+            long tokenReadAtNanos) {
+        Endpoint endpoint() {
+            return sending.endpoint();
+        }
+    }
+
     private final Calls.Call<T> call;
     private final Operation<T> operation;
-    private final @Nullable IdempotencyKey idempotencyKey;
-    private final boolean wantsLeader;
     private final Endpoints endpoints;
-    private final LeaderSearch leaderSearch;
     private final Sender sender;
-    private final TokenSource credentials;
-    private final Scheduler timer;
-    private final Duration deadline;
+    private final Shared shared;
     private final long endNanos;
     private final CallFuture<T> result = new CallFuture<>();
     /** The future that the caller holds: {@link #result} or one derived from it. */
@@ -83,6 +104,7 @@ final class Invocation<T> {
     private int lateTicks;
 
     // Guarded by this.
+    private final WriteFate fate;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> triedThisRound = new HashSet<>();
     private final Backoff backoff;
@@ -92,7 +114,6 @@ final class Invocation<T> {
     /** The cluster that the attempts expect. Also read without the lock. */
     private volatile Cluster cluster;
 
-    private CallSession session;
     private Phase phase = Phase.DECIDING;
     /** Cancels the timer of the current phase: the attempt's timeout, or the backoff. */
     private @Nullable Runnable cancelPhaseTimer;
@@ -101,49 +122,21 @@ final class Invocation<T> {
     private int redirectsInARow;
     private boolean hasTriedNewToken;
     private long movedInTerm = Long.MIN_VALUE;
-    /**
-     * The number of attempts that may have been applied. An attempt counts from before it is sent until there is proof
-     * that it was not applied, so the call can fail at any moment.
-     */
-    private int possiblyApplied;
+    private @Nullable OpenAttempt current;
+    /** The first attempts that timed out. They stay open, because a slow link or disk delays each retry just as long. */
+    private List<OpenAttempt> overdue = List.of();
 
-    private @Nullable Endpoint currentEndpoint;
-    /** Whether the current attempt has the {@link ProxySafeForm}. */
-    private boolean isProxySafe;
-
-    private long sentAtNanos;
-    /** When the current attempt read the token, in real time as {@link TokenSource} measures it. */
-    private long tokenReadAtNanos;
-
-    private HttpTransport.@Nullable Exchange exchange;
-    /**
-     * The first timed-out attempt of a lease renewal, or null. Its request is not aborted and may still succeed,
-     * because an overloaded cluster would delay each retry just as long.
-     */
-    private HttpTransport.@Nullable Exchange overdue;
-
-    Invocation(
-            Calls.Call<T> call,
-            Endpoints endpoints,
-            LeaderSearch leaderSearch,
-            Sender sender,
-            TokenSource credentials,
-            Scheduler timer) {
-        CallOptions options = call.options();
+    Invocation(Calls.Call<T> call, Endpoints endpoints, Sender sender, Shared shared) {
+        long deadlineNanos = call.options().deadline().toNanos();
         this.call = call;
         this.operation = call.operation();
         this.cluster = call.pin() == null ? endpoints.cluster() : call.pin().cluster();
-        this.idempotencyKey = options.idempotencyKey();
-        this.session = new CallSession(cluster.sessions(), call.usesSession());
-        this.wantsLeader = !operation.reads() || options.consistency() == Consistency.LEASE;
+        this.fate = new WriteFate(operation, call.options().idempotencyKey(), call.usesSession(), cluster.sessions());
         this.endpoints = endpoints;
-        this.leaderSearch = leaderSearch;
         this.sender = sender;
-        this.credentials = credentials;
-        this.timer = timer;
-        this.deadline = options.deadline();
-        this.backoff = operation.isRenewal() ? Backoff.atMost(deadline.toNanos() / 8) : new Backoff();
-        this.endNanos = timer.nanoTime() + deadline.toNanos();
+        this.shared = shared;
+        this.backoff = operation.isRenewal() ? Backoff.atMost(deadlineNanos / 8) : new Backoff();
+        this.endNanos = shared.timer.nanoTime() + deadlineNanos;
     }
 
     CallFuture<T> result() {
@@ -156,7 +149,7 @@ final class Invocation<T> {
     }
 
     Duration timeLeft() {
-        return Duration.ofNanos(endNanos - timer.nanoTime());
+        return Duration.ofNanos(endNanos - shared.timer.nanoTime());
     }
 
     void start() {
@@ -167,13 +160,13 @@ final class Invocation<T> {
     /** Arms the deadline before a wait that has no earlier timeout. Most calls thus need only one timer. */
     private synchronized void armDeadline() {
         if (cancelDeadline == null && phase != Phase.ENDED) {
-            cancelDeadline = timer.arm(timeLeft(), this::deadlinePassed);
+            cancelDeadline = shared.timer.arm(timeLeft(), this::deadlinePassed);
         }
     }
 
     /** Returns whether an internal error or a blocked thread keeps the call from finishing. Called once per tick. */
     boolean isStuck() {
-        boolean isLate = (result.isDone() && !usesExecutor) || timer.nanoTime() - endNanos > 0;
+        boolean isLate = (result.isDone() && !usesExecutor) || shared.timer.nanoTime() - endNanos > 0;
         return (isLate && ++lateTicks % LATE_TICKS_MAX == 0) || (!isLate && internalError != null);
     }
 
@@ -213,15 +206,17 @@ final class Invocation<T> {
 
     /** Prevents further attempts, and records what the call was waiting for. */
     private void stopAttempts() {
-        HttpTransport.Exchange unanswered;
+        OpenAttempt unanswered;
         synchronized (this) {
             if (phase == Phase.SEARCHING_LEADER) {
-                leaderSearch.report(attempts);
+                shared.leaderSearch.report(attempts);
             }
             enter(Phase.ENDED);
-            unanswered = exchange;
+            unanswered = current;
         }
-        abandonAttempt(unanswered, "no response yet");
+        if (unanswered != null) {
+            abandon(unanswered, "no response yet");
+        }
     }
 
     /** Moves to the next phase, and returns whether the call is still running. */
@@ -250,8 +245,8 @@ final class Invocation<T> {
      */
     synchronized @Nullable Waiting waiting(Endpoints among) {
         boolean mayFailOver = endpoints == among && !operation.isTransfer();
-        return phase == Phase.AWAITING_RESPONSE && currentEndpoint != null && mayFailOver
-                ? new Waiting(currentEndpoint, sentAtNanos)
+        return phase == Phase.AWAITING_RESPONSE && current != null && mayFailOver
+                ? new Waiting(current.endpoint(), current.sentAtNanos)
                 : null;
     }
 
@@ -260,10 +255,10 @@ final class Invocation<T> {
      * that select their server from {@code among}.
      */
     void failOverUnsent(Endpoints among, Endpoint unresponsive, Endpoint leader) {
-        HttpTransport.Exchange late = currentExchangeAt(among, unresponsive);
+        OpenAttempt late = currentAt(among, unresponsive);
         if (late != null) {
             // Aborting triggers the next attempt. It has no effect if the request is already being sent.
-            var unused = late.abortUnsent(leaderChangedReason(leader));
+            var unused = late.exchange.abortUnsent(leaderChangedReason(leader));
         }
     }
 
@@ -276,7 +271,7 @@ final class Invocation<T> {
      * leader can have two addresses, and a call that kept moving between them would never get its response.
      */
     synchronized boolean claimMove(Endpoint unresponsive, long term) {
-        boolean isAllowed = exchange != null && unresponsive.equals(currentEndpoint) && term != movedInTerm;
+        boolean isAllowed = current != null && unresponsive.equals(current.endpoint()) && term != movedInTerm;
         movedInTerm = isAllowed ? term : movedInTerm;
         return isAllowed;
     }
@@ -288,78 +283,73 @@ final class Invocation<T> {
      *     waiting
      */
     void failOver(Endpoints among, Endpoint unresponsive, Endpoint leader, boolean isLost) {
-        HttpTransport.Exchange late = currentExchangeAt(among, unresponsive);
+        OpenAttempt late = currentAt(among, unresponsive);
         // A write cannot be retried in another cluster, but its server may still report that it was not applied.
-        boolean mayRetry = isRetryable() && (operation.reads() || !cluster.isReplaced());
-        if (late != null && (isLost || mayRetry)) {
-            failOver(late, leader);
-        }
-    }
-
-    private synchronized HttpTransport.@Nullable Exchange currentExchangeAt(Endpoints among, Endpoint endpoint) {
-        return endpoints == among && endpoint.equals(currentEndpoint) && !operation.isTransfer() ? exchange : null;
-    }
-
-    private void failOver(HttpTransport.Exchange late, Endpoint leader) {
-        String why = leaderChangedReason(leader);
-        if (!abandonAttempt(late, why)) {
+        boolean mayRetry = isRepeatable() && (operation.reads() || !cluster.isReplaced());
+        if (late == null || !(isLost || mayRetry)) {
             return;
         }
-        if (isRetryable() || !maybeApplied()) {
-            attemptNext();
-        } else {
+        String why = leaderChangedReason(leader);
+        Step next = abandon(late, why);
+        if (next == Step.FAIL) {
             fail("leader_changed", why, null);
+        } else if (next != null) {
+            attemptNext();
         }
+    }
+
+    private synchronized @Nullable OpenAttempt currentAt(Endpoints among, Endpoint endpoint) {
+        return endpoints == among && current != null && endpoint.equals(current.endpoint()) && !operation.isTransfer()
+                ? current
+                : null;
     }
 
     void deadlinePassed() {
-        end("deadline", "timed out after " + deadline.toMillis() + " ms");
+        end("deadline", "timed out after " + call.options().deadline().toMillis() + " ms");
     }
 
     private void release() {
-        HttpTransport.Exchange unfinished;
-        HttpTransport.Exchange earlier;
+        OpenAttempt unfinished;
+        List<OpenAttempt> earlier;
         synchronized (this) {
             earlier = overdue;
-            overdue = null;
-            unfinished = exchange;
-            exchange = null;
+            overdue = List.of();
+            unfinished = current;
+            current = null;
             enter(Phase.ENDED);
-            session.release();
+            fate.release();
         }
         if (unfinished != null) {
-            unfinished.abort();
+            unfinished.exchange.abort();
         }
-        if (earlier != null) {
-            earlier.abort();
-        }
+        earlier.forEach(attempt -> attempt.exchange.abort());
+    }
+
+    private boolean wantsLeader() {
+        return !operation.reads() || call.options().consistency() == Consistency.LEASE;
     }
 
     /** Tries the next server, or starts a new round after a backoff if all have been tried. */
     private void attemptNext() {
-        boolean needsStatus;
         Endpoint chosen;
         synchronized (this) {
-            needsStatus = session.needsStatus();
-            chosen = endpoints.choose(wantsLeader, triedThisRound);
+            chosen = endpoints.choose(wantsLeader(), triedThisRound);
         }
         if (chosen == null) {
             allServersFailed();
-            return;
-        }
-        if (operation.reads() || (!needsStatus && !endpoints.isUncertain(chosen))) {
+        } else if (operation.reads() || !endpoints.isUncertain(chosen)) {
             attempt(chosen);
-            return;
+        } else {
+            // Find the leader first. At an unresponsive server, the write's outcome would be unknown, and it might not
+            // be safe to retry.
+            searchLeader(found -> {
+                Endpoint server = found.server();
+                if (server != null && found.leads()) {
+                    endpoints.setLeader(server);
+                }
+                attempt(server == null ? chosen : server);
+            });
         }
-        // Find the leader before sending a write. If the write went to an unresponsive server, its outcome would be
-        // unknown, and it might not be safe to retry. The search also shows whether the cluster offers write sessions.
-        searchLeader(found -> {
-            Endpoint server = found.server();
-            if (server != null && found.leads()) {
-                endpoints.setLeader(server);
-            }
-            attempt(server == null ? chosen : server);
-        });
     }
 
     private void allServersFailed() {
@@ -373,13 +363,18 @@ final class Invocation<T> {
 
     private void searchLeader(Consumer<LeaderSearch.Found> next) {
         if (enter(Phase.SEARCHING_LEADER)) {
-            var unused = leaderSearch.find().thenAccept(found -> guarded(() -> next.accept(found)));
+            shared.leaderSearch.find(found -> guarded(() -> next.accept(found)));
         }
     }
 
     /** Moves the call to the cluster that has replaced its own. If that is unsafe, fails the call and returns false. */
     private boolean followReplacement() {
-        if (maybeApplied()) {
+        Cluster next = endpoints.cluster();
+        boolean mayFollow;
+        synchronized (this) {
+            mayFollow = fate.moveTo(next.sessions());
+        }
+        if (!mayFollow) {
             end(Cluster.REPLACED, "the cluster was replaced, and the write is not retried in the new one");
             return false;
         }
@@ -389,13 +384,7 @@ final class Invocation<T> {
             result.completeExceptionally(lost);
             return false;
         }
-        cluster = endpoints.cluster();
-        synchronized (this) {
-            session = new CallSession(cluster.sessions(), call.usesSession());
-        }
-        if (idempotencyKey != null) {
-            idempotencyKey.resetSince();
-        }
+        cluster = next;
         return true;
     }
 
@@ -403,41 +392,73 @@ final class Invocation<T> {
         if (cluster.isReplaced() && !followReplacement()) {
             return;
         }
-        HttpTransport.Exchange started;
+        if (operation.reads() || !waitsForStatus(endpoint)) {
+            send(endpoint);
+        } else if (enter(Phase.CHECKING_STATUS)) {
+            shared.statusCheck.await(
+                    endpoint,
+                    operation,
+                    call.options().deadline(),
+                    error -> guarded(() -> afterStatusCheck(endpoint, error)));
+        }
+    }
+
+    private synchronized boolean waitsForStatus(Endpoint endpoint) {
+        return fate.needsStatus() || (call.usesSession() && fate.isUnsent() && shared.statusCheck.hasWaiters(endpoint));
+    }
+
+    private void afterStatusCheck(Endpoint endpoint, @Nullable String error) {
+        if (error != null) {
+            recordFailure(endpoint, error);
+            attemptNext();
+        } else if (cluster.isReplaced()) {
+            pause(Duration.ZERO);
+        } else {
+            send(endpoint);
+        }
+    }
+
+    private void send(Endpoint endpoint) {
+        OpenAttempt attempt;
         synchronized (this) {
             if (!enter(Phase.AWAITING_RESPONSE)) {
                 return;
             }
-            // Taken before open() reads the token, so that a token reloaded after that counts as newer than this
-            // attempt.
-            tokenReadAtNanos = System.nanoTime();
-            sentAtNanos = timer.nanoTime();
-            isProxySafe = !endpoints.isOlderRelease(endpoint);
-            if (session.isUndecided()) {
-                possiblyApplied = 0; // Status queries do not count.
-            }
-            Operation<?> sent = session.nextAttempt(operation);
-            started = sender.open(endpoint, isProxySafe ? sent.proxySafe() : sent, cluster);
-            currentEndpoint = endpoint;
-            exchange = started;
-            possiblyApplied++;
-            long left = endNanos - sentAtNanos;
-            long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
-            if (isRetryable() && nanos < left) {
-                cancelPhaseTimer = schedule(() -> onAttemptTimeout(started, nanos), nanos);
-            } else {
-                armDeadline();
-            }
+            // Taken before open() reads the token, so that a token reloaded after that counts as newer.
+            long tokenReadAtNanos = System.nanoTime();
+            WriteFate.Sending sending = fate.begin(endpoint);
+            HttpTransport.Exchange exchange = sender.open(endpoint, sending.operation(), cluster);
+            attempt = new OpenAttempt(sending, exchange, cluster, shared.timer.nanoTime(), tokenReadAtNanos);
+            current = attempt;
+            armTimeout(attempt, attempt.sentAtNanos);
         }
-        var unused = started.reply()
-                .whenComplete((reply, error) -> guarded(() -> onResponse(started, endpoint, reply, error)));
+        var unused = attempt.exchange
+                .reply()
+                .whenComplete((reply, error) -> guarded(() -> {
+                    if (reply == null) {
+                        onFailure(attempt, TransportException.of(error));
+                    } else {
+                        onResponse(attempt, reply);
+                    }
+                }));
         // Start outside the lock: this may also send other calls' operations and run their callbacks.
-        started.start();
+        attempt.exchange.start();
+    }
+
+    // Guarded by this.
+    private void armTimeout(OpenAttempt attempt, long nowNanos) {
+        long left = endNanos - nowNanos;
+        long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
+        if (fate.isRepeatable() && nanos < left) {
+            cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
+        } else {
+            armDeadline();
+        }
     }
 
     /** Schedules a step of this call, and returns an action that cancels it. */
     private Runnable schedule(Runnable task, long nanos) {
-        return timer.arm(Duration.ofNanos(nanos), () -> guarded(task));
+        return shared.timer.arm(Duration.ofNanos(nanos), () -> guarded(task));
     }
 
     private synchronized void pause(Duration retryAfter) {
@@ -449,72 +470,75 @@ final class Invocation<T> {
         }
     }
 
-    private void onAttemptTimeout(HttpTransport.Exchange late, long nanos) {
-        if (abandonAttempt(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms")) {
+    private void onTimeout(OpenAttempt late, long waitedNanos) {
+        if (!operation.isRenewal() && wouldRetryHurt(late, waitedNanos)) {
+            synchronized (this) {
+                if (isCurrent(late) && phase != Phase.ENDED) {
+                    armTimeout(late, shared.timer.nanoTime());
+                }
+            }
+        } else if (abandon(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(waitedNanos) + " ms") != null) {
             attemptNext();
         }
     }
 
-    private synchronized boolean maybeApplied() {
-        return possiblyApplied > 0 && !operation.reads() && !session.isUndecided();
-    }
-
-    private synchronized boolean isRetryable() {
-        return operation.reads() || idempotencyKey != null || session.hasId() || session.isUndecided();
-    }
-
-    /** Records that the responding server did not apply the attempt. A proxy may have tried another one first. */
-    private synchronized void attemptWasTurnedAway(Endpoint endpoint) {
-        if (!session.mayBeRepeatedBy(endpoint)) {
-            attemptWasNotApplied();
+    /** Returns whether a retry would only lose the attempt's position in a queue, or compete with it for the link. */
+    private boolean wouldRetryHurt(OpenAttempt late, long waitedNanos) {
+        if (!late.exchange.maybeSent()) {
+            return !endpoints.hasSeveral()
+                    || endpoints.nanosSinceResponse(late.endpoint(), shared.timer.nanoTime()) < waitedNanos / 2;
+        }
+        HttpTransport.Transfer transfer = late.exchange.transfer();
+        synchronized (this) {
+            return transfer == HttpTransport.Transfer.ADVANCING
+                    || (transfer == HttpTransport.Transfer.LARGE && !overdue.isEmpty());
         }
     }
 
-    private synchronized void attemptWasRefused(Endpoint endpoint, Outcome.Refused refused) {
-        if (session.hasId() && WriteId.isFinal(refused.problem())) {
-            possiblyApplied = 0;
-        } else if (refused.retryable()) {
-            attemptWasTurnedAway(endpoint);
-        } else {
-            attemptWasNotApplied();
-        }
+    private synchronized boolean isRepeatable() {
+        return fate.isRepeatable();
     }
 
-    private synchronized void attemptWasNotApplied() {
-        possiblyApplied--;
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized boolean isCurrent(OpenAttempt attempt) {
+        return current == attempt;
     }
 
     /**
-     * Aborts the attempt {@code late} and records it as unanswered. Returns false if it is not the current attempt.
+     * Stops waiting for an attempt, which becomes {@link #overdue} or is aborted. Both happen outside the lock, because
+     * they may trigger the sending of a batch with other calls' operations.
      *
-     * <p>The abort runs outside the lock, because it may trigger the sending of a batch with other calls' operations.
-     * Until the abort shows that the request was never sent, the write counts as possibly applied.
+     * @return the next step, or null if the attempt is not the current one
      */
-    private boolean abandonAttempt(HttpTransport.@Nullable Exchange late, String why) {
-        Endpoint endpoint;
-        boolean mayStayOpen = late != null && operation.isRenewal() && late.maybeSent();
+    private @Nullable Step abandon(OpenAttempt late, String why) {
+        boolean staysOpen = late.exchange.maybeSent();
         synchronized (this) {
-            endpoint = currentEndpoint;
-            if (late == null || exchange != late || endpoint == null) {
-                return false;
+            if (!isCurrent(late)) {
+                return null;
             }
-            exchange = null;
-            boolean isRunning = enter(Phase.DECIDING);
-            markEndpointFailed(endpoint);
-            attempts.addAbandoned(endpoint, why);
-            if (mayStayOpen && overdue == null && isRunning) {
-                overdue = late;
-                return true;
-            }
-        }
-        late.abort();
-        if (!late.maybeSent()) {
-            synchronized (this) {
-                attemptWasNotApplied();
-                attempts.amend(endpoint, why, "no connection yet");
+            current = null;
+            staysOpen &= enter(Phase.DECIDING)
+                    && fate.isRepeatable()
+                    && overdue.size() < (operation.isRenewal() ? 1 : OVERDUE_MAX);
+            markEndpointFailed(late.endpoint());
+            attempts.addAbandoned(late.endpoint(), why);
+            if (staysOpen) {
+                overdue = new ArrayList<>(overdue);
+                overdue.add(late);
             }
         }
-        return true;
+        if (staysOpen) {
+            late.exchange.markOverdue();
+            return Step.TRY_NEXT_SERVER;
+        }
+        late.exchange.abort();
+        TransportException aborted = new TransportException(why, late.exchange.maybeSent(), null);
+        synchronized (this) {
+            if (!aborted.maybeSent()) {
+                attempts.amend(late.endpoint(), why, "no connection yet");
+            }
+            return fate.onFailure(aborted).step();
+        }
     }
 
     private synchronized void recordFailure(Endpoint endpoint, String error) {
@@ -522,139 +546,136 @@ final class Invocation<T> {
         markEndpointFailed(endpoint);
     }
 
-    private synchronized void markEndpointFailed(Endpoint endpoint) {
+    // Guarded by this.
+    private void markEndpointFailed(Endpoint endpoint) {
         triedThisRound.add(endpoint);
         endpoints.failed(endpoint);
         endpoints.unresponsive(endpoint);
     }
 
-    private synchronized boolean endAttempt(HttpTransport.Exchange ended) {
-        if (exchange != ended) {
-            return false;
+    /** Closes an attempt, and returns whether it was still open. Guarded by this. */
+    private boolean close(OpenAttempt attempt) {
+        if (!isCurrent(attempt)) {
+            return !overdue.isEmpty() && overdue.removeIf(late -> late.exchange.equals(attempt.exchange));
         }
-        exchange = null;
+        current = null;
         enter(Phase.DECIDING);
         return true;
     }
 
-    private synchronized boolean endOverdue(HttpTransport.Exchange ended) {
-        if (overdue != ended) {
-            return false;
-        }
-        overdue = null;
-        return true;
-    }
-
-    private void onLateResponse(Endpoint endpoint, HttpTransport.Reply reply) {
-        if (Outcome.of(reply) instanceof Outcome.Done) {
-            try {
-                T value = operation.decoder().decode(reply);
-                endpoints.responded(endpoint, reply, wantsLeader);
-                call.onServed().accept(cluster);
-                result.complete(value);
-            } catch (IOException | RuntimeException malformed) {
-                // Ignore a malformed late response: the current attempt determines the result.
-            }
-        }
-    }
-
-    private void onResponse(
-            HttpTransport.Exchange of,
-            Endpoint endpoint,
-            HttpTransport.@Nullable Reply reply,
-            @Nullable Throwable error) {
-        if (!endAttempt(of)) {
-            if (endOverdue(of) && reply != null) {
-                onLateResponse(endpoint, reply);
-            }
-            return;
-        }
-        if (reply == null) {
-            onTransportFailure(endpoint, TransportException.of(error));
-            return;
-        }
-        endpoints.responded(endpoint, reply, wantsLeader);
-        cluster.sessions().recordOffer(reply);
-        Outcome outcome = Outcome.of(reply);
-        if (endsStatusQuery(outcome)) {
-            cluster.sessions().recordStatus(reply);
-            attempt(endpoint);
-        } else if (outcome instanceof Outcome.Done done) {
-            if (!operation.reads() && reply.leaderUrl().isEmpty()) {
-                endpoints.leaderReportedBy(endpoint, endpoint);
-            }
-            succeed(endpoint, done.reply());
-        } else if (outcome instanceof Outcome.Redirect elsewhere) {
-            attemptWasTurnedAway(endpoint);
-            redirected(endpoint, elsewhere.leader());
-        } else if (outcome instanceof Outcome.WrongServer wrongServer) {
-            attemptWasNotApplied();
-            excludeEndpoint(endpoint, wrongServer.code(), OneLine.of(wrongServer.text()), null);
-        } else if (outcome instanceof Outcome.Refused refused) {
-            attemptWasRefused(endpoint, refused);
-            refused(endpoint, reply, refused);
-        } else if (outcome instanceof Outcome.Unknown unknown && unknown.code().equals("idempotency_key_forgotten")) {
-            attemptWasNotApplied();
-            onIdempotencyKeyForgotten(endpoint, unknown);
-        } else if (outcome instanceof Outcome.Unknown unknown) {
-            recordFailure(endpoint, unknown.text());
-            if (isRetryable() && !unknown.code().equals(WriteId.FORGOTTEN)) {
-                pause(Duration.ZERO);
-            } else {
-                fail(unknown.code(), unknown.text(), null);
-            }
-        }
-    }
-
-    /** Returns whether the attempt was a status query, and neither a retry nor a new token would change its outcome. */
-    private synchronized boolean endsStatusQuery(Outcome outcome) {
-        boolean isTransient = outcome instanceof Outcome.Unknown
-                || (outcome instanceof Outcome.Refused refused
-                        && (refused.retryable() || refused.problem().code().equals(Problem.UNAUTHENTICATED)));
-        return session.isUndecided() && !isTransient;
-    }
-
-    /**
-     * Handles the error {@code idempotency_key_forgotten}: this attempt was not applied, and the servers no longer know
-     * whether an earlier one was. The call fails if an earlier attempt may have been applied. Otherwise the only
-     * problem is that the request's {@code Idempotency-Since} revision is older than the servers' idempotency records.
-     * The write is then retried with a newer revision, which a leader search provides.
-     */
-    private void onIdempotencyKeyForgotten(Endpoint endpoint, Outcome.Unknown outcome) {
+    private void onFailure(OpenAttempt attempt, TransportException failure) {
+        Verdict verdict;
         synchronized (this) {
-            attempts.add(endpoint, outcome.text());
+            boolean isLate = !isCurrent(attempt);
+            if (!close(attempt)) {
+                return;
+            }
+            verdict = fate.onFailure(failure);
+            if (isLate) {
+                return;
+            }
         }
-        IdempotencyKey key = idempotencyKey;
-        if (key == null || maybeApplied()) {
-            fail(outcome.code(), outcome.text(), null);
-            return;
+        if (verdict.step() == Step.FAIL) {
+            recordFailure(attempt.endpoint(), verdict.why());
+            fail(verdict.code(), "the connection failed before a response arrived", failure);
+        } else {
+            follow(verdict, attempt, null, failure);
         }
-        searchLeader(found -> {
-            key.resetSince();
-            pause(Duration.ZERO);
-        });
     }
 
-    private void onTransportFailure(Endpoint endpoint, TransportException failure) {
-        if (failure.isPermanent() || !failure.maybeSent()) {
-            attemptWasNotApplied();
+    private void onResponse(OpenAttempt attempt, HttpTransport.Reply reply) {
+        Outcome outcome = Outcome.of(reply);
+        boolean isLate;
+        Verdict verdict;
+        synchronized (this) {
+            isLate = !isCurrent(attempt);
+            if (!close(attempt)) {
+                return;
+            }
+            verdict = fate.onResponse(attempt.sending, reply, outcome);
         }
-        if (failure.isPermanent()) {
-            excludeEndpoint(endpoint, "tls_failed", OneLine.of(String.valueOf(failure.getMessage())), failure);
+        endpoints.responded(attempt.endpoint(), reply, wantsLeader());
+        if (verdict.step() == Step.SUCCEED) {
+            succeed(attempt, reply, isLate);
+        } else if (!isLate || (verdict.step() == Step.FAIL && outcome.isOwnRejection())) {
+            follow(verdict, attempt, outcome, null);
+        }
+    }
+
+    private void succeed(OpenAttempt attempt, HttpTransport.Reply reply, boolean isLate) {
+        T value;
+        try {
+            value = operation.decoder().decode(reply);
+        } catch (IOException | RuntimeException malformed) {
+            if (!isLate) {
+                follow(unreadable(reply, malformed), attempt, null, malformed);
+            }
             return;
         }
-        recordFailure(endpoint, OneLine.of(String.valueOf(failure.getMessage())));
-        if (isRetryable() || !failure.maybeSent()) {
-            attemptNext();
-        } else {
-            fail("no_answer", "the connection failed before a response arrived", failure);
+        if (!operation.reads() && reply.leaderUrl().isEmpty()) {
+            endpoints.leaderReportedBy(attempt.endpoint(), attempt.endpoint());
         }
+        if (call.options().consistency() == Consistency.STALE && !endpoints.followsReplacement()) {
+            attempt.cluster.markServed(); // Even a cluster without a leader has now given data to the caller.
+        }
+        release(); // The caller's next write can then reuse the session.
+        call.onServed().accept(attempt.cluster);
+        result.complete(value);
+    }
+
+    private synchronized Verdict unreadable(HttpTransport.Reply reply, Exception malformed) {
+        return fate.onUnreadable(
+                Responses.isJson(reply)
+                        ? reply.status() + ", but " + malformed.getMessage()
+                        : Outcome.ofWrongServer(reply));
+    }
+
+    /** Takes the next step after an attempt that has not succeeded. */
+    private void follow(Verdict verdict, OpenAttempt attempt, @Nullable Outcome outcome, @Nullable Throwable cause) {
+        Endpoint endpoint = attempt.endpoint();
+        Duration delay = verdict.step() == Step.RESEND ? Duration.ZERO : record(verdict, endpoint, outcome);
+        Runnable giveUp = () -> {
+            release(); // After a late response, another attempt may be open or about to start.
+            result.completeExceptionally(
+                    outcome instanceof Outcome.Refused refused
+                            ? callFailure().refusal(verdict.code(), refused, shared.credentials)
+                            : callFailure().failure(verdict.code(), verdict.why(), cause));
+        };
+        switch (verdict.step()) {
+            case RESEND -> attempt(endpoint);
+            case FOLLOW_REDIRECT -> redirected(endpoint, ((Outcome.Redirect) Objects.requireNonNull(outcome)).leader());
+            case TRY_NEXT_SERVER -> attemptNext();
+            case EXCLUDE_SERVER -> exclude(endpoint, giveUp);
+            case BACK_OFF -> pause(delay);
+            case RELOAD_TOKEN -> reloadToken(attempt, giveUp);
+            case REFRESH_REVISION -> searchLeader(found -> pause(Duration.ZERO));
+            case FAIL, SUCCEED -> giveUp.run();
+        }
+    }
+
+    /** Records what an unsuccessful attempt shows about its server, and returns the delay that the server asks for. */
+    private synchronized Duration record(Verdict verdict, Endpoint endpoint, @Nullable Outcome outcome) {
+        attempts.add(endpoint, verdict.why());
+        if (outcome instanceof Outcome.Refused refused && verdict.step() != Step.TRY_NEXT_SERVER) {
+            if (refused.retryable() && !refused.isBusy()) {
+                endpoints.failed(endpoint);
+            }
+            if (refused.leader() != null && !refused.leader().equals(endpoint)) {
+                endpoints.leaderReportedBy(endpoint, refused.leader());
+            }
+            // Honor Retry-After only for a busy server. It is at least a second, far longer than an election.
+            return refused.isBusy() ? refused.delay() : Duration.ZERO;
+        }
+        switch (verdict.step()) {
+            case TRY_NEXT_SERVER, BACK_OFF, FAIL -> markEndpointFailed(endpoint);
+            default -> {}
+        }
+        return Duration.ZERO;
     }
 
     private void redirected(Endpoint endpoint, Endpoint leader) {
         boolean follow;
         synchronized (this) {
-            attempts.add(endpoint, "redirected to " + leader);
             boolean isUseless = triedThisRound.contains(leader) || !endpoints.isWorthTrying(leader);
             follow = ++redirectsInARow <= REDIRECTS_IN_A_ROW_MAX && !isUseless;
             if (follow) {
@@ -673,124 +694,34 @@ final class Invocation<T> {
         }
     }
 
-    /** Excludes an unusable endpoint from this call and tries another. Fails the call if none is left. */
-    private void excludeEndpoint(Endpoint endpoint, String code, String why, @Nullable Throwable cause) {
+    /** Excludes an unusable endpoint from this call and tries another. Gives up if none is left. */
+    private void exclude(Endpoint endpoint, Runnable giveUp) {
         boolean others;
         synchronized (this) {
-            attempts.add(endpoint, why);
             triedThisRound.add(endpoint);
             wrongServers = new HashSet<>(wrongServers);
             wrongServers.add(endpoint);
             endpoints.failed(endpoint);
-            others = endpoints.choose(wantsLeader, wrongServers) != null;
+            others = endpoints.choose(wantsLeader(), wrongServers) != null;
         }
         if (others) {
             attemptNext();
         } else {
-            fail(code, why, cause);
+            giveUp.run();
         }
     }
 
-    private void refused(Endpoint endpoint, HttpTransport.Reply reply, Outcome.Refused refused) {
-        String code = refused.problem().code();
-        if (operation.isValidResult(refused.problem())) {
-            succeed(endpoint, reply);
-            return;
-        }
-        if (dropsWriteId(refused.problem())) {
-            attempt(endpoint);
-            return;
-        }
-        if (needsOriginalForm(refused.problem())) {
-            endpoints.markOlderRelease(endpoint);
-            attempt(endpoint);
-            return;
-        }
-        boolean busy = reply.status() == 429;
-        synchronized (this) {
-            attempts.add(endpoint, refused.text());
-            if (refused.retryable() && !busy) {
-                endpoints.failed(endpoint);
-            }
-            if (refused.leader() != null && !refused.leader().equals(endpoint)) {
-                endpoints.leaderReportedBy(endpoint, refused.leader());
-            }
-        }
-        if (refused.retryable()) {
-            // Honor Retry-After only for a busy server. It is at least a second, far longer than an election.
-            pause(busy ? refused.delay() : Duration.ZERO);
-        } else if (code.equals(Problem.UNAUTHENTICATED)) {
-            unauthenticated(endpoint, refused);
-        } else {
-            end(code.isEmpty() ? "http_" + reply.status() : code, refused);
-        }
-    }
-
-    /** Continues without a write ID if a server was downgraded and no attempt can have been applied. */
-    private synchronized boolean dropsWriteId(Problem problem) {
-        if (!session.hasId() || !WriteId.isUnsupported(problem)) {
-            return false;
-        }
-        cluster.sessions().withdrawOffer();
-        if (!maybeApplied()) {
-            session.release();
-        }
-        return !session.hasId();
-    }
-
-    private synchronized boolean needsOriginalForm(Problem problem) {
-        return isProxySafe && ProxySafeForm.isUnsupported(operation, problem);
-    }
-
-    private void end(String code, Outcome.Refused refused) {
-        result.completeExceptionally(callFailure().refusal(code, refused, credentials));
-    }
-
-    /** Fails the call after a 401 response, or retries once if the token has changed since the request was sent. */
-    private void unauthenticated(Endpoint endpoint, Outcome.Refused refused) {
+    /** Retries once if the token has changed since the attempt read it, and gives up otherwise. */
+    private void reloadToken(OpenAttempt denied, Runnable giveUp) {
         CompletableFuture<Boolean> hasNewToken;
         synchronized (this) {
             enter(Phase.RELOADING_TOKEN);
             hasNewToken = hasTriedNewToken
                     ? CompletableFuture.completedFuture(false)
-                    : credentials.isNewerThan(tokenReadAtNanos);
+                    : shared.credentials.isNewerThan(denied.tokenReadAtNanos);
             hasTriedNewToken = true;
         }
-        var unused = hasNewToken.thenAccept(again -> guarded(() -> {
-            if (again) {
-                attempt(endpoint);
-            } else {
-                end(Problem.UNAUTHENTICATED, refused);
-            }
-        }));
-    }
-
-    private void succeed(Endpoint endpoint, HttpTransport.Reply reply) {
-        T value;
-        try {
-            value = operation.decoder().decode(reply);
-        } catch (IOException | RuntimeException malformed) {
-            unreadable(endpoint, reply, malformed);
-            return;
-        }
-        if (call.options().consistency() == Consistency.STALE && !endpoints.followsReplacement()) {
-            cluster.markServed(); // Even a cluster without a leader has now given data to the caller.
-        }
-        release(); // The caller's next write can then reuse the session.
-        call.onServed().accept(cluster);
-        result.complete(value);
-    }
-
-    private void unreadable(Endpoint endpoint, HttpTransport.Reply reply, Exception malformed) {
-        String why = Responses.isJson(reply)
-                ? reply.status() + ", but " + malformed.getMessage()
-                : Outcome.ofWrongServer(reply);
-        if (operation.reads()) {
-            excludeEndpoint(endpoint, "bad_answer", why, malformed);
-        } else {
-            recordFailure(endpoint, why);
-            fail("bad_answer", why, malformed);
-        }
+        var unused = hasNewToken.thenAccept(again -> guarded(again ? () -> attempt(denied.endpoint()) : giveUp));
     }
 
     private void fail(String code, String why, @Nullable Throwable cause) {
@@ -798,6 +729,6 @@ final class Invocation<T> {
     }
 
     private synchronized CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), maybeApplied());
+        return new CallFailure(operation, attempts.list(), fate.maybeApplied());
     }
 }

@@ -100,7 +100,7 @@ final class LeaderMonitor {
         }
         try {
             long graceEndNanos = timer.nanoTime() + gracePeriod(unresponsive).toNanos();
-            var unused = search.find().thenAccept(found -> {
+            search.find(found -> {
                 Endpoint leader = found.server();
                 if (unresponsive.equals(leader) || !found.leads()) {
                     searchingFor.remove(unresponsive);

@@ -34,12 +34,14 @@ final class ArchitectureTest {
             Set.of("support", "pem", "netty"),
             "protocol",
             Set.of("support", "net", "client", "jackson"),
+            "write",
+            Set.of("support", "net", "protocol", "write", "client"),
             "routing",
-            Set.of("support", "net", "protocol", "client", "jackson"),
+            Set.of("support", "net", "protocol", "write", "client"),
             "call",
-            Set.of("support", "net", "protocol", "client", "jackson"),
+            Set.of("support", "net", "protocol", "write", "routing", "client", "jackson"),
             "client",
-            Set.of("support", "net", "protocol", "routing", "call", "jackson"));
+            Set.of("support", "net", "protocol", "write", "routing", "call", "jackson"));
 
     private static List<Path> sources(int depth) throws IOException {
         try (Stream<Path> files = Files.walk(SOURCES, depth)) {

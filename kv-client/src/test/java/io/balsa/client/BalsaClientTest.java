@@ -20,7 +20,7 @@ final class BalsaClientTest {
     @BeforeEach
     void start() throws Exception {
         server = new FakeServer(request -> Response.written(57));
-        client = PlainClients.connect(server.url());
+        client = BalsaClient.connect(server.url());
     }
 
     @AfterEach
@@ -169,16 +169,17 @@ final class BalsaClientTest {
 
     @Test
     void clusterAndStatusResponsesAreParsedIgnoringUnknownFields() {
-        server.script(request -> request.target().equals("/v1/cluster")
-                ? Response.json(
-                        200,
-                        "{\"clusterId\":\"c\",\"leader\":null,\"leaderUrl\":null,\"term\":3,\"failureTolerance\":1,"
-                                + "\"membershipRevision\":7,\"members\":[{\"id\":\"n1\",\"role\":\"voter\",\"raftAddress\":null,\"httpUrl\":\"http://a:1\","
-                                + "\"isLeader\":false,\"new\":{\"x\":[1]}}]}")
-                : Response.json(
-                        200,
-                        "{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\",\"leaderUrl\":\"http://a:1\",\"term\":3,"
-                                + "\"revision\":9,\"commitIndex\":12,\"lastApplied\":11,\"version\":\"0.1\"}"));
+        server.scriptingEverything()
+                .script(request -> request.target().equals("/v1/cluster")
+                        ? Response.json(
+                                200,
+                                "{\"clusterId\":\"c\",\"leader\":null,\"leaderUrl\":null,\"term\":3,\"failureTolerance\":1,"
+                                        + "\"membershipRevision\":7,\"members\":[{\"id\":\"n1\",\"role\":\"voter\",\"raftAddress\":null,\"httpUrl\":\"http://a:1\","
+                                        + "\"isLeader\":false,\"new\":{\"x\":[1]}}]}")
+                        : Response.json(
+                                200,
+                                "{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\",\"leaderUrl\":\"http://a:1\",\"term\":3,"
+                                        + "\"revision\":9,\"commitIndex\":12,\"lastApplied\":11,\"version\":\"0.1\"}"));
         assertThat(client.cluster())
                 .isEqualTo(new ClusterStatus(
                         3, null, null, 7, 1, List.of(new ClusterStatus.Member("n1", "voter", null, "http://a:1", -1))));

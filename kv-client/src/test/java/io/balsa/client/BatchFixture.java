@@ -18,11 +18,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A base class for batching tests. Its server delays the first response, so that the calls made meanwhile form one
  * batch.
  */
+@ParameterizedClass(name = "write sessions: {0}")
+@ValueSource(booleans = {true, false})
 abstract class BatchFixture {
     static final String WRITTEN =
             "{\"status\":200,\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":57}";
@@ -35,10 +40,13 @@ abstract class BatchFixture {
     @BeforeAll
     static void warmUp() throws Exception {
         try (FakeServer server = new FakeServer(BatchFixture::allWritten);
-                BalsaClient client = PlainClients.connect(server.url())) {
+                BalsaClient client = BalsaClient.connect(server.url())) {
             client.put("k", "v");
         }
     }
+
+    @Parameter
+    boolean usesSessions;
 
     @AfterEach
     void closeAll() throws Exception {
@@ -125,7 +133,10 @@ abstract class BatchFixture {
     }
 
     BalsaClient client(String... urls) {
-        BalsaClient client = PlainClients.connect(urls);
+        BalsaClient client = BalsaClient.builder()
+                .endpoints(urls)
+                .writeSessions(usesSessions)
+                .build();
         opened.add(0, client);
         return client;
     }

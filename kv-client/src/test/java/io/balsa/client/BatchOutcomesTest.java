@@ -27,7 +27,7 @@ final class BatchOutcomesTest extends BatchFixture {
                         + result(412, "precondition_failed", "not_applied", false) + ","
                         + " {\"status\":200,\"deleted\":0,\"revision\":58} ,"
                         + result(413, "too_large", "not_applied", false) + ","
-                        + result(504, "commit_timeout", "unknown", true) + ","
+                        + result(409, "write_forgotten", "unknown", false) + ","
                         + "{\"x\":{\"status\":500},\"status\":200,\"deleted\":1,\"revision\":58}]}"));
         BalsaClient client = client(server.url());
         awaitInFlight(client.putAsync("k", "v"));
@@ -43,7 +43,7 @@ final class BatchOutcomesTest extends BatchFixture {
                 .isEqualTo(57);
         assertThat(three.get()).isFalse();
         assertThat(failure(NotAppliedException.class, four).code()).isEqualTo("too_large");
-        assertThat(failure(UnknownOutcomeException.class, five).code()).isEqualTo("commit_timeout");
+        assertThat(failure(UnknownOutcomeException.class, five).code()).isEqualTo("write_forgotten");
         assertThat(six.get()).isTrue();
         assertThat(server.requests()).hasSize(2);
     }
@@ -58,10 +58,14 @@ final class BatchOutcomesTest extends BatchFixture {
         var plain = client.putAsync("plain", "v");
         var safe = client.putAsync("safe", "v", CallOption.idempotencyKey("once"));
         releaseFirst.countDown();
-        assertThat(failure(UnknownOutcomeException.class, plain).code()).isEqualTo("no_answer");
         assertThat(safe.get().modRevision()).isEqualTo(57);
-        assertThat(server.requests()).hasSize(3);
-        assertThat(server.requests().get(2).header("Idempotency-Key")).isEqualTo("once");
+        if (usesSessions) {
+            assertThat(plain.get().modRevision()).isEqualTo(57);
+        } else {
+            assertThat(failure(UnknownOutcomeException.class, plain).code()).isEqualTo("no_answer");
+            assertThat(server.requests()).hasSize(3);
+            assertThat(server.requests().get(2).header("Idempotency-Key")).isEqualTo("once");
+        }
     }
 
     @Test
@@ -122,7 +126,10 @@ final class BatchOutcomesTest extends BatchFixture {
                 "<html>")) {
             CountDownLatch mayEnd = new CountDownLatch(1);
             CountDownLatch isThere = new CountDownLatch(1);
-            FakeServer server = serverHoldingFirstResponse(isThere, mayEnd, request -> Response.json(200, body));
+            FakeServer server = serverHoldingFirstResponse(
+                    isThere,
+                    mayEnd,
+                    request -> Response.json(200, request.method().equals("POST") ? body : "{}"));
             BalsaClient client = client(server.url());
             awaitInFlight(client.putAsync("k", "v"), isThere);
             var one = client.putAsync("k1", "v");
@@ -173,34 +180,6 @@ final class BatchOutcomesTest extends BatchFixture {
         here.get();
         there.get();
         assertThat(leader.requests()).extracting(Request::target).containsExactly("/v1/kv/k2");
-    }
-
-    @Test
-    void callsAreSentIndividuallyToAServerWithoutBatchSupport() throws Exception {
-        FakeServer server =
-                serverHoldingFirstResponse(request -> request.method().equals("POST")
-                        ? Response.problem(404, "not_found", "not_applied", false)
-                        : Response.written(57));
-        BalsaClient client = client(server.url());
-        awaitInFlight(client.putAsync("k", "v"));
-        List<CompletableFuture<PutResult>> calls = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            calls.add(client.putAsync("k" + i, "v"));
-        }
-        releaseFirst.countDown();
-        for (CompletableFuture<PutResult> call : calls) {
-            assertThat(call.get().modRevision()).isEqualTo(57);
-        }
-        for (int i = 0; i < 20; i++) {
-            calls.add(client.putAsync("k" + i, "v"));
-        }
-        for (CompletableFuture<PutResult> call : calls) {
-            call.get();
-        }
-        assertThat(server.requests())
-                .hasSize(42)
-                .filteredOn(seen -> seen.method().equals("POST"))
-                .hasSize(1);
     }
 
     @ParameterizedTest

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.FakeServer.Request;
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.call.BatchLane;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.write.ServerFeatures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,17 +16,25 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which calls go together, and that none waits for another longer than it must. */
 @Timeout(30)
 final class BatchTest extends BatchFixture {
     private final ManualClock clock = new ManualClock();
 
-    @Test
-    void callsStartedWhileOneIsInFlightAreBatchedInOrderInBothFormats() throws Exception {
-        FakeServer server = serverHoldingFirstResponse(request ->
-                isBinary(request) ? Response.problem(400, "bad_request", "not_applied", false) : allWritten(request));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callsStartedWhileOneIsInFlightAreBatchedInOrder(boolean isBinary) throws Exception {
+        FakeServer server = serverHoldingFirstResponse(BatchFixture::allWritten);
         BalsaClient client = clientOnManualClock(server.url());
+        if (!isBinary) {
+            client.calls
+                    .cluster()
+                    .features()
+                    .markMissing(Endpoint.parse(server.url()), ServerFeatures.Feature.BINARY_BATCHES);
+        }
         CompletableFuture<PutResult> first = client.putAsync("k0", "v");
         firstArrived.await();
         List<CompletableFuture<?>> others = List.of(
@@ -39,26 +49,34 @@ final class BatchTest extends BatchFixture {
         for (CompletableFuture<?> other : others) {
             assertThat(other.get()).isEqualTo(new PutResult(false, 2, 1, 57));
         }
-        assertThat(server.requests()).extracting(Request::method).containsExactly("PUT", "POST", "POST");
+        assertThat(server.requests()).extracting(Request::method).containsExactly("PUT", "POST");
         assertThat(server.requests().get(1).target()).isEqualTo("/v1/batch");
-        String put = field(1, "put");
-        assertThat(server.requests().get(1).body())
-                .isEqualTo("#BB1\0\0\0\5"
-                        + ("\3" + put + field(2, "k/1") + field(3, "say \"hi\"\n\\ \303\274"))
-                        + ("\3" + put + field(2, "k2") + field(3, "a\377\0"))
-                        + ("\4" + put + field(2, "k3") + field(3, "") + field(5, ""))
-                        + ("\4" + put + field(2, "k4") + field(3, "v") + field(4, ""))
-                        + ("\5" + put + field(2, "k5") + field(3, "v") + field(4, "\0\0\0\0\0\0\0\7")
-                                + field(6, "mine")));
-        assertThat(server.requests().get(2).header("Content-Type")).isEqualTo("application/json");
-        assertThat(server.requests().get(2).body())
-                .isEqualTo(
-                        "{\"operations\":["
-                                + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\u000a\\\\ ü\"},"
-                                + "{\"op\":\"put\",\"key\":\"k2\",\"value\":\"Yf8A\",\"encoding\":\"base64\"},"
-                                + "{\"op\":\"put\",\"key\":\"k3\",\"value\":\"\",\"ifNoneMatch\":\"*\"},"
-                                + "{\"op\":\"put\",\"key\":\"k4\",\"value\":\"v\",\"ifMatch\":\"*\"},"
-                                + "{\"op\":\"put\",\"key\":\"k5\",\"value\":\"v\",\"ifMatch\":7,\"idempotencyKey\":\"mine\"}]}");
+        if (isBinary) {
+            int ids = usesSessions ? 1 : 0;
+            String id = "ID".repeat(ids);
+            String put = field(1, "put");
+            assertThat(server.requests().get(1).body().replaceAll("(?s)\12\0\0\0\40.{32}", "ID"))
+                    .isEqualTo("#BB1\0\0\0\5"
+                            + ((char) (3 + ids) + put + field(2, "k/1") + field(3, "say \"hi\"\n\\ \303\274") + id)
+                            + ((char) (3 + ids) + put + field(2, "k2") + field(3, "a\377\0") + id)
+                            + ((char) (4 + ids) + put + field(2, "k3") + field(3, "") + field(5, "") + id)
+                            + ((char) (4 + ids) + put + field(2, "k4") + field(3, "v") + field(4, "") + id)
+                            + ("\5" + put + field(2, "k5") + field(3, "v") + field(4, "\0\0\0\0\0\0\0\7")
+                                    + field(6, "mine")));
+        } else {
+            String id = usesSessions ? ",\"writeId\":\"ID\"" : "";
+            assertThat(server.requests().get(1).header("Content-Type")).isEqualTo("application/json");
+            assertThat(server.requests().get(1).body().replaceAll("[0-9a-f]{64}", "ID"))
+                    .isEqualTo(
+                            "{\"operations\":["
+                                    + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\u000a\\\\ ü\"" + id
+                                    + "},"
+                                    + "{\"op\":\"put\",\"key\":\"k2\",\"value\":\"Yf8A\",\"encoding\":\"base64\"" + id
+                                    + "},"
+                                    + "{\"op\":\"put\",\"key\":\"k3\",\"value\":\"\",\"ifNoneMatch\":\"*\"" + id + "},"
+                                    + "{\"op\":\"put\",\"key\":\"k4\",\"value\":\"v\",\"ifMatch\":\"*\"" + id + "},"
+                                    + "{\"op\":\"put\",\"key\":\"k5\",\"value\":\"v\",\"ifMatch\":7,\"idempotencyKey\":\"mine\"}]}");
+        }
     }
 
     /** Returns a short field of a binary batch, with one character per byte. */
@@ -284,7 +302,7 @@ final class BatchTest extends BatchFixture {
     void batchingCanBeTurnedOff() throws Exception {
         FakeServer server = serverHoldingFirstResponse(request -> Response.written(57));
         BalsaClient client =
-                PlainClients.builder().endpoints(server.url()).batching(false).build();
+                BalsaClient.builder().endpoints(server.url()).batching(false).build();
         opened.add(0, client);
         CompletableFuture<PutResult> first = client.putAsync("k", "v");
         awaitInFlight(first);
@@ -313,7 +331,7 @@ final class BatchTest extends BatchFixture {
     }
 
     private BalsaClient clientOnManualClock(String url) {
-        BalsaClient client = clock.client(url).build();
+        BalsaClient client = clock.client(url).writeSessions(usesSessions).build();
         opened.add(0, client);
         return client;
     }

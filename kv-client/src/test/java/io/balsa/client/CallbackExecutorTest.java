@@ -46,7 +46,7 @@ final class CallbackExecutorTest {
 
     @Test
     void callbacksRunOnAClientThreadByDefault() throws Exception {
-        try (BalsaClient client = PlainClients.connect(server.url())) {
+        try (BalsaClient client = BalsaClient.connect(server.url())) {
             assertThat(threadOf(client)).startsWith("balsa-client-");
         }
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
@@ -192,7 +192,7 @@ final class CallbackExecutorTest {
     }
 
     private ClientBuilder builder() {
-        return PlainClients.builder().endpoints(server.url());
+        return BalsaClient.builder().endpoints(server.url());
     }
 
     private String threadOf(BalsaClient client) throws Exception {

@@ -1,10 +1,24 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.net.HostResolver;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.routing.StatusCheck;
+import io.balsa.client.internal.support.Scheduler;
 
 /** What tests in other packages need of a client beyond its API. */
 public final class ClientInternals {
     private ClientInternals() {}
+
+    static Invocation.Shared shared(Endpoints endpoints, HttpTransport transport, Scheduler clock) {
+        return new Invocation.Shared(
+                new LeaderSearch(endpoints, transport, transport, clock),
+                new StatusCheck(endpoints, transport, clock, Runnable::run),
+                TokenSource.NONE,
+                clock);
+    }
 
     public static ClientBuilder withResolver(ClientBuilder builder, HostResolver.Resolver resolver) {
         return builder.resolver(resolver);

@@ -47,7 +47,7 @@ final class DeadlineSupervisionTest {
     @Test
     void leaderTaskIsInterruptedOnLeaseExpiryEvenIfTheTimerThreadIsBlocked() throws Exception {
         try (FakeServer server = new FakeServer(locks);
-                BalsaClient client = PlainClients.connect(server.url())) {
+                BalsaClient client = BalsaClient.connect(server.url())) {
             Held held = lead(client);
             blockTimer(client);
             assertThat(interrupted).succeedsWithin(LONG);
@@ -58,7 +58,7 @@ final class DeadlineSupervisionTest {
     @Test
     void asyncCallTimesOutEvenIfTheTimerThreadIsBlocked() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = PlainClients.connect(FakeServer.url(hole))) {
+                BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
             blockTimer(client);
             assertThat(client.getAsync("k", CallOption.deadline(Duration.ofMillis(100))))
                     .failsWithin(LONG)
@@ -70,7 +70,7 @@ final class DeadlineSupervisionTest {
     @Test
     void leaderTaskIsInterruptedOnLockLossEvenIfAListenerBlocks() throws Exception {
         try (FakeServer server = new FakeServer(locks);
-                BalsaClient client = PlainClients.connect(server.url())) {
+                BalsaClient client = BalsaClient.connect(server.url())) {
             Held held = lead(client);
             var unused = held.lost().thenRun(testEnded::join);
             locks.revoke(held.fence());
@@ -87,7 +87,7 @@ final class DeadlineSupervisionTest {
             }
         };
         try (FakeServer server = new FakeServer(locks);
-                BalsaClient client = PlainClients.builder()
+                BalsaClient client = BalsaClient.builder()
                         .endpoints(server.url())
                         .observer(broken)
                         .build()) {

@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.routing.Endpoints;
-import io.balsa.client.internal.routing.LeaderSearch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -31,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every call ends in time, and a closed client leaves nothing behind. */
+/**
+ * Every call ends in time, and a closed client leaves nothing behind. Tests with raw sockets turn sessions off, so that
+ * the write is the first request.
+ */
 @Timeout(30)
 final class DeadlineTest {
     private static final Duration SHORT = Duration.ofMillis(300);
@@ -43,7 +44,8 @@ final class DeadlineTest {
     @Test
     void writeToAnUnresponsiveServerTimesOutWithUnknownOutcome() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = clock.client(FakeServer.url(hole)).build()) {
+                BalsaClient client =
+                        clock.client(FakeServer.url(hole)).writeSessions(false).build()) {
             var write = client.putAsync("k", "v", CallOption.deadline(SHORT));
             Socket connection = awaitRequest(hole);
             try (connection) {
@@ -117,10 +119,8 @@ final class DeadlineTest {
                         new CallOptions(
                                 Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1, false)),
                 one,
-                new LeaderSearch(one, noOther, clock),
                 (endpoint, operation, cluster) -> hanging,
-                TokenSource.NONE,
-                clock);
+                ClientInternals.shared(one, noOther, clock));
         call.set(invocation);
         CompletableFuture<String> result = invocation.result();
         invocation.start();
@@ -138,7 +138,7 @@ final class DeadlineTest {
         try (BalsaClient client =
                 clock.client(one, two).deadline(LONG).discovery(false).build()) {
             var read = client.getAsync("k");
-            clock.awaitBackoff();
+            Await.until(() -> ClientInternals.requestsInFlight(client) == 0);
             assertEndsAfter(LONG, read);
             var write = client.putAsync("k", "v");
             Await.until(() -> {
@@ -160,7 +160,7 @@ final class DeadlineTest {
         try (ServerSocket hole = FakeServer.blackHole();
                 FakeServer alive = new FakeServer(request -> Response.found("k", "v", 57))) {
             for (int i = 0; i < 4; i++) {
-                try (BalsaClient client = PlainClients.connect(FakeServer.url(hole), alive.url())) {
+                try (BalsaClient client = BalsaClient.connect(FakeServer.url(hole), alive.url())) {
                     assertThat(client.get("k", CallOption.deadline(Duration.ofSeconds(3))))
                             .isPresent();
                 }
@@ -171,7 +171,8 @@ final class DeadlineTest {
     @Test
     void stalledResponseBodyFailsAtTheDeadline() throws Exception {
         try (ServerSocket half = FakeServer.blackHole();
-                BalsaClient client = clock.client(FakeServer.url(half)).build()) {
+                BalsaClient client =
+                        clock.client(FakeServer.url(half)).writeSessions(false).build()) {
             CompletableFuture<?> result = client.putAsync("k", "v", CallOption.deadline(SHORT));
             try (var connection = awaitRequest(half)) {
                 connection
@@ -192,8 +193,9 @@ final class DeadlineTest {
     @Test
     void writeThatNeverGotAConnectionWasNotApplied() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = PlainClients.builder()
+                BalsaClient client = BalsaClient.builder()
                         .endpoints(List.of(FakeServer.url(hole)))
+                        .writeSessions(false)
                         .connectionsPerEndpointMax(1)
                         .build()) {
             var running = client.putAsync("a", "v", CallOption.deadline(Duration.ofSeconds(10)));
@@ -214,7 +216,7 @@ final class DeadlineTest {
                     atOnce.decrementAndGet();
                     return Response.written(57);
                 });
-                BalsaClient client = PlainClients.builder()
+                BalsaClient client = BalsaClient.builder()
                         .endpoints(List.of(server.url()))
                         .connectionsPerEndpointMax(4)
                         .batching(false)
@@ -235,8 +237,10 @@ final class DeadlineTest {
     @Test
     void asyncCallOverTheInFlightLimitFailsImmediatelyAsNotApplied() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client =
-                        clock.client(FakeServer.url(hole)).inFlightMax(1).build()) {
+                BalsaClient client = clock.client(FakeServer.url(hole))
+                        .writeSessions(false)
+                        .inFlightMax(1)
+                        .build()) {
             var first = client.putAsync("a", "v");
             var failure = catchThrowableOfType(NotAppliedException.class, () -> Calls.join(client.putAsync("b", "v")));
             assertThat(failure.code()).isEqualTo("client_busy");
@@ -256,7 +260,10 @@ final class DeadlineTest {
     @Test
     void interruptUnblocksTheCallerAndKeepsTheInterruptFlag() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = PlainClients.connect(FakeServer.url(hole))) {
+                BalsaClient client = BalsaClient.builder()
+                        .endpoints(FakeServer.url(hole))
+                        .writeSessions(false)
+                        .build()) {
             Thread caller = Thread.currentThread();
             Thread interrupter = new Thread(() -> {
                 var unused = awaitRequest(hole);
@@ -273,8 +280,10 @@ final class DeadlineTest {
     void waitingCallEndsInTimeEvenWhenACallbackBlocksTheTimer() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client =
-                        PlainClients.builder().endpoints(FakeServer.url(hole)).build()) {
+                BalsaClient client = BalsaClient.builder()
+                        .endpoints(FakeServer.url(hole))
+                        .writeSessions(false)
+                        .build()) {
 
             CountDownLatch blocked = new CountDownLatch(1);
             client.calls.leases().schedule(Duration.ZERO, () -> {
@@ -291,7 +300,10 @@ final class DeadlineTest {
     @Test
     void closeFailsInFlightCallsAndFreesThreadsAndConnections() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole()) {
-            BalsaClient client = PlainClients.connect(FakeServer.url(hole));
+            BalsaClient client = BalsaClient.builder()
+                    .endpoints(FakeServer.url(hole))
+                    .writeSessions(false)
+                    .build();
             var write = client.putAsync("k", "v");
             var read = client.getAsync("k");
             try (var one = awaitRequest(hole);

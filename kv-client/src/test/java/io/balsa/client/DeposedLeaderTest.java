@@ -25,8 +25,8 @@ final class DeposedLeaderTest {
 
     @BeforeEach
     void useTheFirst() throws IOException {
-        first = new FakeServer(request -> leading(request, 1));
-        second = new FakeServer(request -> Response.drop());
+        first = new FakeServer(request -> leading(request, 1)).scriptingEverything();
+        second = new FakeServer(request -> Response.drop()).scriptingEverything();
         client = clock.client(first.url(), second.url()).discovery(false).build();
         client.put("k", "v");
         var unused = client.get("k");

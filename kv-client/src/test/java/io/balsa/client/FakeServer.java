@@ -19,7 +19,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP server that sends scripted responses and records its requests. */
+/**
+ * An HTTP server that sends scripted responses and records its requests. By default, it responds to status queries and
+ * empty batches itself, offers write sessions, and does not record those requests.
+ */
 final class FakeServer implements AutoCloseable {
     static final String BINARY_BATCH = "application/vnd.balsa.batch";
 
@@ -34,6 +37,7 @@ final class FakeServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("fake-server"));
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private volatile Script script;
+    private volatile boolean scriptsEverything;
 
     /** Computes the response to a request. It may block. */
     interface Script {
@@ -46,7 +50,15 @@ final class FakeServer implements AutoCloseable {
      * @param target the raw path and query
      * @param body the text, or one character per byte of a binary batch
      */
-    record Request(String method, String target, Map<String, String> headers, String body) {
+    record Request(String method, String target, String writeId, Map<String, String> headers, String body) {
+        boolean isStatus() {
+            return target.equals("/v1/status");
+        }
+
+        boolean isEmptyBatch() {
+            return body.equals("#BB1\0\0\0\0") || body.equals("{\"operations\":[]}");
+        }
+
         String header(String name) {
             return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
         }
@@ -61,6 +73,13 @@ final class FakeServer implements AutoCloseable {
         /** Returns an HTML page, as a server other than Balsa might. */
         static Response html(int status) {
             return new Response(status, Map.of("Content-Type", "text/html"), "<html>odd</html>");
+        }
+
+        /** Returns the status of a follower without a leader, which offers write sessions. */
+        static Response status(long since, String member) {
+            return json(200, """
+                    {"id":"n1","role":"follower","term":1,"commitIndex":1,"lastApplied":1,"revision":0,
+                     "memberUrls":["%s"]}""".formatted(member)).with("Kv-Write-Since", String.valueOf(since));
         }
 
         static Response written(long revision) {
@@ -118,6 +137,12 @@ final class FakeServer implements AutoCloseable {
         server.start();
     }
 
+    /** Passes status queries and empty batches to the script too. */
+    FakeServer scriptingEverything() {
+        scriptsEverything = true;
+        return this;
+    }
+
     void script(Script next) {
         script = next;
     }
@@ -129,7 +154,7 @@ final class FakeServer implements AutoCloseable {
     /** Returns the requests except status queries, which the client sends whenever a call happens to be slow. */
     List<Request> calls() {
         return requests.stream()
-                .filter(request -> !request.target().equals("/v1/status"))
+                .filter(request -> !request.isStatus() && !request.isEmptyBatch())
                 .toList();
     }
 
@@ -141,6 +166,17 @@ final class FakeServer implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
+    private Response respond(Request request) throws Exception {
+        if (!scriptsEverything && request.isStatus()) {
+            return Response.status(7, url());
+        }
+        if (!scriptsEverything && request.isEmptyBatch()) {
+            return Response.json(200, "{\"results\":[]}");
+        }
+        requests.add(request);
+        return script.respond(request);
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
         exchange.getRequestHeaders()
@@ -150,11 +186,10 @@ final class FakeServer implements AutoCloseable {
                 exchange.getRequestBody().readAllBytes(),
                 isBinary ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
         RequestLine line = RequestLine.of(exchange);
-        Request request = new Request(line.method(), line.target(), headers, body);
-        requests.add(request);
+        Request request = new Request(line.method(), line.target(), line.writeId(), headers, body);
         Response response;
         try {
-            response = script.respond(request);
+            response = respond(request);
         } catch (Exception interrupted) {
             response = Response.drop();
         }

@@ -67,7 +67,7 @@ final class HostProcessIsolationTest {
                             .forEach(ofTheClient::add);
                     return Response.written(57);
                 });
-                BalsaClient client = PlainClients.connect(server.url().replace("127.0.0.1", "localhost"))) {
+                BalsaClient client = BalsaClient.connect(server.url().replace("127.0.0.1", "localhost"))) {
             client.put("k", "v");
             client.put("k", "v");
         }
@@ -102,9 +102,10 @@ final class HostProcessIsolationTest {
         Logger root = Logger.getLogger("");
         root.addHandler(listener);
         try (ServerSocket server = FakeServer.blackHole();
-                BalsaClient client = PlainClients.builder()
+                BalsaClient client = BalsaClient.builder()
                         .endpoints(FakeServer.url(server))
                         .deadline(Duration.ofMinutes(1))
+                        .writeSessions(false)
                         .build()) {
             server.setSoTimeout(60_000);
             CompletableFuture<PutResult> write = client.putAsync("k", "v");
@@ -138,7 +139,7 @@ final class HostProcessIsolationTest {
     @Test
     void closingInACallbackDoesNotInterruptItsThread() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole()) {
-            BalsaClient client = PlainClients.connect(FakeServer.url(hole));
+            BalsaClient client = BalsaClient.connect(FakeServer.url(hole));
             CompletableFuture<Boolean> interrupted = client.putAsync(
                             "k", "v", CallOption.deadline(Duration.ofMillis(200)))
                     .handle((value, failure) -> {
@@ -154,8 +155,8 @@ final class HostProcessIsolationTest {
         try (FakeServer server =
                         new FakeServer(request -> Response.problem(412, "precondition_failed", "not_applied", false));
                 ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = PlainClients.connect(server.url());
-                BalsaClient lost = PlainClients.connect(FakeServer.url(hole), FakeServer.refusedUrl())) {
+                BalsaClient client = BalsaClient.connect(server.url());
+                BalsaClient lost = BalsaClient.connect(FakeServer.url(hole), FakeServer.refusedUrl())) {
             var refused =
                     catchThrowableOfType(PreconditionFailedException.class, () -> client.compareAndSet("k", "v", 3));
             var copy = (PreconditionFailedException) sent(refused);
@@ -198,7 +199,7 @@ final class HostProcessIsolationTest {
     @Test
     void clientCanBeClosedFromADirectCallback() throws Exception {
         try (FakeServer server = new FakeServer(request -> Response.written(57))) {
-            BalsaClient client = PlainClients.builder()
+            BalsaClient client = BalsaClient.builder()
                     .endpoints(server.url())
                     .callbackExecutor(Runnable::run)
                     .build();

@@ -56,8 +56,8 @@ final class HungAddressTest {
     }
 
     @Test
-    void retryLeavesTheAddressThatWorkedBefore() throws IOException {
-        try (BalsaClient client = client().build()) {
+    void retryLeavesTheAddressThatWorkedBeforeEvenIfThePoolIsFull() throws IOException {
+        try (BalsaClient client = client().connectionsPerEndpointMax(1).build()) {
             assertThat(client.getAsync("k").join().map(KeyValue::valueText)).contains("first");
             first.script(HANGS);
             int before = first.requests().size();

@@ -94,13 +94,14 @@ final class IdempotentWriteTest {
     }
 
     private FakeServer server(FakeServer.Script script) throws Exception {
-        FakeServer server = new FakeServer(script);
+        FakeServer server = new FakeServer(script).scriptingEverything();
         opened.add(server);
         return server;
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = PlainClients.connect(urls);
+        BalsaClient client =
+                BalsaClient.builder().endpoints(urls).writeSessions(false).build();
         opened.add(0, client);
         return client;
     }

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.routing.Endpoints;
-import io.balsa.client.internal.routing.LeaderSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,10 +56,8 @@ final class InvocationTest {
                         new Operation<>("put", null, false, false, () -> request, null, decoder),
                         new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, false)),
                 endpoints,
-                new LeaderSearch(endpoints, transport, clock),
                 (endpoint, operation, cluster) -> transport.open(endpoint, request),
-                TokenSource.NONE,
-                clock);
+                ClientInternals.shared(endpoints, transport, clock));
         write.start();
         return write;
     }

@@ -40,7 +40,7 @@ final class LeaderMonitorTest {
         second = server(request -> request.target().equals("/v1/status")
                 ? status("follower")
                 : Response.redirect(first.url() + request.target()));
-        client = PlainClients.connect(first.url(), second.url());
+        client = BalsaClient.connect(first.url(), second.url());
         opened.add(0, client);
         client.put("k", "v");
     }
@@ -62,6 +62,25 @@ final class LeaderMonitorTest {
         assertThat(failure).isInstanceOf(UnknownOutcomeException.class);
         assertThat(failure.code()).isEqualTo("leader_changed");
         assertThat(failure).hasMessageContaining(first.url()).hasMessageContaining(second.url() + " is now the leader");
+    }
+
+    @Test
+    void writeInASessionMovesToTheNewLeaderWithItsId() throws Exception {
+        first.script(request -> Response.written(57).with("Kv-Write-Since", "7"));
+        client.put("k", "v");
+        stop();
+        CompletableFuture<PutResult> sent = client.putAsync("moved", "v", PATIENT);
+        Await.until(() -> !idsOfMovedWrite(first).isEmpty());
+        secondLeads();
+        assertThat(sent.get().modRevision()).isEqualTo(58);
+        assertThat(idsOfMovedWrite(second)).isEqualTo(idsOfMovedWrite(first)).doesNotContain("");
+    }
+
+    private static List<String> idsOfMovedWrite(FakeServer server) {
+        return server.calls().stream()
+                .filter(request -> request.target().contains("moved"))
+                .map(FakeServer.Request::writeId)
+                .toList();
     }
 
     @Test
@@ -214,7 +233,7 @@ final class LeaderMonitorTest {
         CompletableFuture<PutResult> write;
         do {
             // While nobody leads, a write goes to whoever answered last.
-            BalsaClient fresh = PlainClients.connect(second.url(), slow.url());
+            BalsaClient fresh = BalsaClient.connect(second.url(), slow.url());
             opened.add(0, fresh);
             write = fresh.putAsync("k", "v", PATIENT);
             CompletableFuture.anyOf(write, slowIsAsked).get();
@@ -316,7 +335,7 @@ final class LeaderMonitorTest {
     }
 
     private FakeServer server(FakeServer.Script script) throws Exception {
-        FakeServer server = new FakeServer(script);
+        FakeServer server = new FakeServer(script).scriptingEverything();
         opened.add(server);
         return server;
     }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write goes to nobody who may be standing still: nobody else could have it then. */
 @Timeout(60)
@@ -54,6 +56,24 @@ final class LeaderSearchTest {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
         }
         assertThat(follower.requests()).allMatch(LeaderSearchTest::isQuestion);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ours", "theirs"})
+    void advertisedAddressGetsTheTokenOnlyAfterItHasNamedTheCluster(String cluster) throws Exception {
+        FakeServer advertised = server(request -> request.target().equals("/version")
+                ? Response.json(200, "{\"clusterId\":\"" + cluster + "\"}")
+                : isQuestion(request) ? status("leader", null) : Response.written(57));
+        FakeServer follower =
+                server(request -> isQuestion(request) ? status("follower", advertised.url()) : Response.written(58));
+        try (BalsaClient client = new ManualClock()
+                .client(FakeServer.refusedUrl(), follower.url())
+                .token("secret")
+                .build()) {
+            assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(cluster.equals("ours") ? 57 : 58);
+        }
+        assertThat(advertised.requests().get(0).header("Authorization")).isEmpty();
+        assertThat(advertised.requests()).hasSize(cluster.equals("ours") ? 3 : 1);
     }
 
     @Test
@@ -100,7 +120,7 @@ final class LeaderSearchTest {
     private static Response status(String role, @Nullable String leaderUrl) {
         return Response.json(
                 200,
-                "{\"id\":\"n2\",\"role\":\"" + role
+                "{\"id\":\"n2\",\"clusterId\":\"ours\",\"role\":\"" + role
                         + "\",\"term\":2,\"commitIndex\":1,\"lastApplied\":1,\"revision\":1,"
                         + "\"version\":\"x\",\"leaderUrl\":" + (leaderUrl == null ? "null" : '"' + leaderUrl + '"')
                         + "}");
@@ -114,13 +134,13 @@ final class LeaderSearchTest {
     }
 
     private FakeServer server(FakeServer.Script script) throws Exception {
-        FakeServer server = new FakeServer(script);
+        FakeServer server = new FakeServer(script).scriptingEverything();
         opened.add(server);
         return server;
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = PlainClients.connect(urls);
+        BalsaClient client = BalsaClient.connect(urls);
         opened.add(0, client);
         return client;
     }

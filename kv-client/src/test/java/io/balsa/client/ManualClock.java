@@ -23,9 +23,9 @@ public final class ManualClock implements Scheduler {
     private long nowNanos;
     private long sequence;
 
-    /** Returns a builder for a client that uses this clock, and sends no status query before its first write. */
+    /** Returns a builder for a client that uses this clock. */
     public ClientBuilder client(String... urls) {
-        return PlainClients.builder()
+        return BalsaClient.builder()
                 .endpoints(urls)
                 .connectTimeout(Duration.ofSeconds(30))
                 .callClock(this);

@@ -67,7 +67,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     private BalsaClient observed(ClientObserver observer, String... urls) {
-        BalsaClient client = PlainClients.builder()
+        BalsaClient client = BalsaClient.builder()
                 .endpoints(urls)
                 .observer(observer)
                 .deadline(Duration.ofSeconds(20))
@@ -142,7 +142,7 @@ final class ObserverTest extends BatchFixture {
         headers = Map.of();
         CompletableFuture<?> without = client.putAsync("k", "v");
         headers = Map.of("traceparent", "two", "Authorization", "x", "if-match", "x", "a", "b\r\nc: d");
-        CompletableFuture<?> with = client.putAsync("k", "v", CallOption.exactlyOnce());
+        CompletableFuture<?> with = client.putAsync("k", "v", CallOption.idempotencyKey("own"));
         releaseFirst.countDown();
         without.get();
         with.get();
@@ -169,7 +169,7 @@ final class ObserverTest extends BatchFixture {
                 throw new IllegalStateException("as the test asked");
             }
         };
-        BalsaClient client = PlainClients.builder()
+        BalsaClient client = BalsaClient.builder()
                 .endpoints(server.url())
                 .observer(broken)
                 .observer(new Diary())

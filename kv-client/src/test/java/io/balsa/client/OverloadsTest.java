@@ -29,7 +29,7 @@ final class OverloadsTest {
     @BeforeEach
     void start() throws Exception {
         server = new FakeServer(request -> Response.written(57));
-        client = PlainClients.connect(server.url());
+        client = BalsaClient.connect(server.url());
     }
 
     @AfterEach

@@ -12,8 +12,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is repeated, what is not, and where the next attempt goes. */
+@ParameterizedClass(name = "write sessions: {0}")
+@ValueSource(booleans = {true, false})
 final class RetryTest {
     private static final String NO_ROOM = """
             {"status":507,"code":"space_quota","outcome":"not_applied","retryable":false,"limit":100,"actual":120}""";
@@ -23,6 +28,9 @@ final class RetryTest {
 
     private final ManualClock clock = new ManualClock();
     private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @Parameter
+    boolean usesSessions;
 
     @AfterEach
     void closeAll() throws Exception {
@@ -99,7 +107,7 @@ final class RetryTest {
     @Test
     void nonBalsaEndpointIsSkipped() throws Exception {
         // A redirect to TLS is followed, so it leads to a server of this test.
-        FakeServer plain = server(request -> Response.html(404));
+        FakeServer plain = server(request -> Response.html(404)).scriptingEverything();
         FakeServer balsa =
                 server(request -> request.method().equals("GET") ? Response.found("k", "v", 57) : Response.written(57));
         for (Response odd : List.of(
@@ -110,7 +118,7 @@ final class RetryTest {
                 Response.html(308).with("Location", "https://127.0.0.1:" + plain.port() + "/"),
                 Response.json(404, "{\"error\":\"no such route\"}"),
                 Response.json(200, "{\"ok\":true}"))) {
-            FakeServer other = server(request -> odd);
+            FakeServer other = server(request -> odd).scriptingEverything();
             for (int i = 0; i < 8; i++) {
                 BalsaClient client = client(other.url(), balsa.url());
                 assertThat(client.get("k", PATIENT)).as(odd.toString()).isPresent();
@@ -131,7 +139,10 @@ final class RetryTest {
                         one.url() + " (404 from an endpoint that is not a Balsa server: <html>odd</html>)")
                 .hasMessageContaining(
                         two.url() + " (401 from an endpoint that is not a Balsa server: <html>odd</html>)");
-        assertThatThrownBy(() -> client.put("k", "v", PATIENT)).isInstanceOf(NotAppliedException.class);
+        assertThatThrownBy(() -> client.put("k", "v", PATIENT))
+                .isInstanceOf(UnknownOutcomeException.class)
+                .hasMessageContaining("not a Balsa server");
+        assertThat(one.calls().size() + two.calls().size()).isLessThanOrEqualTo(7);
     }
 
     @Test
@@ -267,7 +278,11 @@ final class RetryTest {
                 Response.json(502, ""),
                 Response.drop())) {
             FakeServer server = server(request -> answer);
-            BalsaClient client = client(server.url());
+            BalsaClient client = BalsaClient.builder()
+                    .endpoints(server.url())
+                    .writeSessions(false)
+                    .build();
+            opened.add(0, client);
             assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
             assertThatThrownBy(() -> client.delete("k")).isInstanceOf(UnknownOutcomeException.class);
             assertThatThrownBy(() -> client.compareAndSet("k", "v", 3)).isInstanceOf(UnknownOutcomeException.class);
@@ -308,13 +323,16 @@ final class RetryTest {
     }
 
     private BalsaClient client(String... urls) {
-        BalsaClient client = PlainClients.connect(urls);
+        BalsaClient client = BalsaClient.builder()
+                .endpoints(urls)
+                .writeSessions(usesSessions)
+                .build();
         opened.add(0, client);
         return client;
     }
 
     private BalsaClient clientOnManualClock(String url) {
-        BalsaClient client = clock.client(url).build();
+        BalsaClient client = clock.client(url).writeSessions(usesSessions).build();
         opened.add(0, client);
         return client;
     }

@@ -36,7 +36,7 @@ final class RoutingTest {
     }
 
     private FakeServer server(FakeServer.Script script) throws IOException {
-        FakeServer server = new FakeServer(script);
+        FakeServer server = new FakeServer(script).scriptingEverything();
         opened.add(server);
         return server;
     }
@@ -75,18 +75,18 @@ final class RoutingTest {
     @Test
     void clientSwitchesFromForwardedToDirectWritesOnceItFindsTheLeaderReachable() throws Exception {
         FakeServer follower = follower(leader("ours"));
-        BalsaClient client = client(PlainClients.builder(), follower.url());
+        BalsaClient client = client(BalsaClient.builder(), follower.url());
         while (client.put("k", "v").modRevision() != 2) {
             Thread.sleep(20);
         }
-        assertThat(follower.requests().get(0).header("Raft-Forward")).isEqualTo("true");
+        assertThat(follower.calls().get(0).header("Raft-Forward")).isEqualTo("true");
     }
 
     @Test
     void foreignClusterAtTheLeadersAddressReceivesNoWritesOrAuthToken() throws Exception {
         FakeServer foreign = leader("theirs");
         BalsaClient client =
-                client(PlainClients.builder().token("secret"), follower(foreign).url());
+                client(BalsaClient.builder().token("secret"), follower(foreign).url());
         while (foreign.requests().size() < 2) {
             assertThat(client.put("k", "v").modRevision()).isEqualTo(1);
             Thread.sleep(50);
@@ -100,7 +100,7 @@ final class RoutingTest {
     void withoutDiscoveryOnlyTheGivenEndpointIsUsed() throws Exception {
         FakeServer leader = leader("ours");
         FakeServer follower = follower(leader);
-        BalsaClient client = client(PlainClients.builder().discovery(false), follower.url());
+        BalsaClient client = client(BalsaClient.builder().discovery(false), follower.url());
         client.put("k", "v");
         follower.script(request -> Response.redirect(leader.url()));
         assertThatThrownBy(() -> client.put("k", "v", CallOption.deadline(Duration.ofMillis(300))))
@@ -121,7 +121,7 @@ final class RoutingTest {
                 connections.incrementAndGet();
             }
         };
-        assertThat(client(PlainClients.builder().observer(counter), balancer.url())
+        assertThat(client(BalsaClient.builder().observer(counter), balancer.url())
                         .put("k", "v")
                         .modRevision())
                 .isEqualTo(2);
@@ -133,7 +133,7 @@ final class RoutingTest {
         FakeServer alias = follower(direct);
         alias.script(request ->
                 request.method().equals("GET") ? status("ours", "follower", direct.url()) : balsa(Response.written(1)));
-        BalsaClient client = client(PlainClients.builder(), alias.url());
+        BalsaClient client = client(BalsaClient.builder(), alias.url());
         client.put("k", "v");
         alias.script(request -> {
             if (request.method().equals("GET")) {
@@ -188,7 +188,7 @@ final class RoutingTest {
             }
             return Response.json(201, "{\"lease\":" + ids.incrementAndGet() + ",\"ttlMillis\":8000}");
         });
-        BalsaClient client = client(PlainClients.builder(), server.url());
+        BalsaClient client = client(BalsaClient.builder(), server.url());
         LongStream.range(0, 30)
                 .mapToObj(i -> client.leaseAsync(Duration.ofMinutes(1)))
                 .toList()

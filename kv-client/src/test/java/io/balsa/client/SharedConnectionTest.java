@@ -31,10 +31,11 @@ final class SharedConnectionTest {
                     return Response.written(58);
                 });
                 FakeServer other = new FakeServer(request -> {
-                    otherIsAsked.countDown();
-                    return Response.json(200, "{}");
-                });
-                BalsaClient client = PlainClients.builder()
+                            otherIsAsked.countDown();
+                            return Response.json(200, "{}");
+                        })
+                        .scriptingEverything();
+                BalsaClient client = BalsaClient.builder()
                         .endpoints(server.url())
                         .connectionsPerEndpointMax(1)
                         .callbackExecutor(toBeTold::add)

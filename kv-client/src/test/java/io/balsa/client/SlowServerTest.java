@@ -27,9 +27,10 @@ final class SlowServerTest {
     @Test
     void writeGoesThroughAFollowerIfThePathToTheLeaderIsSilent() throws Exception {
         try (ServerSocket silent = FakeServer.blackHole();
-                FakeServer follower = new FakeServer(
-                        serving("follower", 2, Response.written(58).with("Raft-Leader-Url", FakeServer.url(silent))));
-                BalsaClient client = PlainClients.connect(FakeServer.url(silent), follower.url())) {
+                FakeServer follower = new FakeServer(serving(
+                                "follower", 2, Response.written(58).with("Raft-Leader-Url", FakeServer.url(silent))))
+                        .scriptingEverything();
+                BalsaClient client = BalsaClient.connect(FakeServer.url(silent), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
         }
@@ -39,9 +40,10 @@ final class SlowServerTest {
     void claimFromAnOlderTermDoesNotKeepAWriteAtTheDeposedLeader() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         FakeServer.Script leading = serving("leader", 1, Response.written(57));
-        try (FakeServer deposed = new FakeServer(leading);
-                FakeServer follower = new FakeServer(serving("follower", 1, Response.redirect(deposed.url())));
-                BalsaClient client = PlainClients.connect(deposed.url(), follower.url())) {
+        try (FakeServer deposed = new FakeServer(leading).scriptingEverything();
+                FakeServer follower =
+                        new FakeServer(serving("follower", 1, Response.redirect(deposed.url()))).scriptingEverything();
+                BalsaClient client = BalsaClient.connect(deposed.url(), follower.url())) {
             assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
             deposed.script(request -> {
                 if (request.method().equals("PUT")) {
@@ -64,9 +66,9 @@ final class SlowServerTest {
         FakeServer.Script script = request -> request.target().startsWith("/v1/kv") && isFirst.getAndSet(false)
                 ? absent.with("Raft-Slow", "true")
                 : absent;
-        try (FakeServer one = new FakeServer(script);
-                FakeServer other = new FakeServer(script);
-                BalsaClient client = PlainClients.connect(one.url(), other.url())) {
+        try (FakeServer one = new FakeServer(script).scriptingEverything();
+                FakeServer other = new FakeServer(script).scriptingEverything();
+                BalsaClient client = BalsaClient.connect(one.url(), other.url())) {
             for (int i = 0; i < 4; i++) {
                 assertThat(client.get("k", PATIENT)).isEmpty();
             }

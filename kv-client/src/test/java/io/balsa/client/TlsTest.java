@@ -152,7 +152,7 @@ final class TlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
     void clientCertificateIsSentWhenTheServerRequiresIt(String protocol) throws Exception {
-        String body = found(new FakeServer.Request("GET", "", Map.of(), "")).body();
+        String body = found(new FakeServer.Request("GET", "", "", Map.of(), "")).body();
         String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try (FixedResponseServer server = new FixedResponseServer(answer, tls("server", true, protocol))) {
             String url = "https://127.0.0.1:" + server.port();

@@ -60,7 +60,7 @@ final class TokenTest {
 
     private static ClientBuilder to(FakeServer... servers) {
         String[] urls = List.of(servers).stream().map(FakeServer::url).toArray(String[]::new);
-        return PlainClients.builder().endpoints(urls).deadline(LONG);
+        return BalsaClient.builder().endpoints(urls).deadline(LONG);
     }
 
     private Path file(String text) throws Exception {
@@ -113,7 +113,7 @@ final class TokenTest {
 
     @Test
     void unusableTokenIsRejectedWithoutLeakingIt() throws Exception {
-        ClientBuilder builder = PlainClients.builder().endpoints("http://never.asked.example");
+        ClientBuilder builder = BalsaClient.builder().endpoints("http://never.asked.example");
         Path none = directory.resolve("none");
         assertThatThrownBy(() -> builder.tokenFile(none).build())
                 .isInstanceOf(IllegalArgumentException.class)
@@ -166,7 +166,7 @@ final class TokenTest {
             return Response.drop();
         });
         var unknown = catchThrowableOfType(
-                UnknownOutcomeException.class, () -> open(to(server)).put("k", "v", CallOption.exactlyOnce()));
+                UnknownOutcomeException.class, () -> open(to(server)).put("k", "v", CallOption.idempotencyKey("own")));
         assertThat(unknown.code()).isEqualTo("forbidden");
     }
 

@@ -123,7 +123,11 @@ final class TxnTest {
             case 2 -> Response.problem(504, "commit_timeout", "unknown", true).with("Kv-Revision", "60");
             default -> Response.json(200, DONE);
         });
-        BalsaClient client = client(server);
+        BalsaClient client = BalsaClient.builder()
+                .endpoints(server.url())
+                .writeSessions(false)
+                .build();
+        opened.add(0, client);
         client.get("k");
         assertThat(client.commit(ONE).put(0).created()).isTrue();
         List<Request> attempts = server.requests().subList(1, 4);
@@ -184,8 +188,7 @@ final class TxnTest {
         assertThat(server.requests())
                 .extracting(seen -> seen.method() + " " + seen.target() + " " + seen.body())
                 .containsExactly("POST /v1/kv?key=queue%2F job", "POST /v1/kv/queue- j");
-        assertThat(server.requests())
-                .allMatch(seen -> seen.header("Idempotency-Key").length() == 32);
+        assertThat(server.requests()).allMatch(seen -> seen.writeId().length() == 64);
     }
 
     @Test
@@ -230,7 +233,7 @@ final class TxnTest {
     }
 
     private BalsaClient client(FakeServer server) {
-        BalsaClient client = PlainClients.connect(server.url());
+        BalsaClient client = BalsaClient.connect(server.url());
         opened.add(0, client);
         return client;
     }

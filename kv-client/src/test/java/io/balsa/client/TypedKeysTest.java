@@ -32,7 +32,7 @@ final class TypedKeysTest {
     }
 
     private TypedKeys<Integer> numbers(String url) {
-        BalsaClient client = PlainClients.connect(url);
+        BalsaClient client = BalsaClient.connect(url);
         opened.add(0, client);
         return client.typed(NUMBERS);
     }
@@ -94,7 +94,7 @@ final class TypedKeysTest {
     @Test
     void aValueThatCannotBeEncodedIsNotSent() throws Exception {
         FakeServer server = server(request -> Response.written(57));
-        BalsaClient client = PlainClients.connect(server.url());
+        BalsaClient client = BalsaClient.connect(server.url());
         opened.add(0, client);
         assertThatThrownBy(() -> client.typed(Codec.text()).put("k", "ab\ud83d"))
                 .isInstanceOf(IllegalArgumentException.class)

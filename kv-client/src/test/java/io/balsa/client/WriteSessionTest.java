@@ -22,9 +22,10 @@ final class WriteSessionTest {
     private final BalsaClient client;
 
     WriteSessionTest() throws IOException {
-        server = new FakeServer(request -> request.target().equals("/v1/status")
-                ? Objects.requireNonNullElse(statuses.poll(), offer(7, "http://127.0.0.1:1"))
-                : Objects.requireNonNullElse(writes.poll(), Response.written(1)));
+        server = new FakeServer(request -> request.method().equals("GET")
+                        ? Objects.requireNonNullElse(statuses.poll(), Response.status(7, "http://127.0.0.1:1"))
+                        : Objects.requireNonNullElse(writes.poll(), Response.written(1)))
+                .scriptingEverything();
         client = BalsaClient.builder()
                 .endpoints(server.url())
                 .deadline(Duration.ofMinutes(1))
@@ -38,18 +39,12 @@ final class WriteSessionTest {
         server.close();
     }
 
-    private static Response offer(long since, String member) {
-        return Response.json(200, "{\"memberUrls\":[\"" + member + "\"]}")
-                .with("Kv-Write-Since", String.valueOf(since));
-    }
-
     /** Returns the sequence number and log index of each request, which must have one digit. */
     private List<String> sent() {
         return server.calls().stream()
-                .map(FakeServer.Request::target)
-                .map(target -> target.contains("writeId")
-                        ? target.replaceFirst(".*writeId=.{32}0{15}(.)0{15}(.).*", "$1@$2")
-                        : "none")
+                .filter(request -> !request.method().equals("GET"))
+                .map(FakeServer.Request::writeId)
+                .map(id -> id.isEmpty() ? "none" : id.replaceFirst(".{32}0{15}(.)0{15}(.)", "$1@$2"))
                 .toList();
     }
 
@@ -69,6 +64,19 @@ final class WriteSessionTest {
     }
 
     @Test
+    void exactlyOnceOptionDoesNotRepeatAWriteThatCannotCarryAKey() {
+        CallOption once = CallOption.exactlyOnce();
+        for (Runnable write : List.<Runnable>of(
+                () -> client.access().deleteRole("r", once),
+                () -> client.history().compact(1, once),
+                () -> client.removeMember("n2", null, once))) {
+            writes.add(Response.drop());
+            assertThatThrownBy(write::run).isInstanceOf(UnknownOutcomeException.class);
+        }
+        assertThat(sent()).hasSize(3);
+    }
+
+    @Test
     void storedRejectionResolvesALostResponse() {
         writes.addAll(List.of(Response.drop(), Response.problem(404, "lease_not_found", "not_applied", false)));
         assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(NotAppliedException.class);
@@ -78,7 +86,7 @@ final class WriteSessionTest {
     @ValueSource(booleans = {true, false})
     void onlyAMemberProvesThatAnAttemptWasTurnedAway(boolean isMember) {
         if (isMember) {
-            statuses.add(offer(7, server.url()));
+            statuses.add(Response.status(7, server.url()));
         }
         writes.add(Response.problem(503, "no_leader", "not_applied", true));
         writes.add(Response.problem(401, "unauthenticated", "not_applied", false));
@@ -112,7 +120,7 @@ final class WriteSessionTest {
     @Test
     void sessionIsReusedAndOnlyAnIdleClientQueriesTheStatus() {
         ManualClock clock = new ManualClock();
-        statuses.addAll(List.of(offer(3, server.url()), offer(5, server.url())));
+        statuses.addAll(List.of(Response.status(3, server.url()), Response.status(5, server.url())));
         try (BalsaClient timed =
                 clock.client(server.url()).writeSessions(true).discovery(false).build()) {
             timed.put("k", "v");

@@ -81,7 +81,7 @@ final class ServerQuery implements AutoCloseable {
         if (!body.has("code")) {
             return Response.failed("HTTP " + status + ", but the response is not from a Balsa server");
         }
-        if (Outcome.isEtcdPort(status, Problem.read(reply.body()).code())) {
+        if (Outcome.isEtcdPort(status, Problem.read(reply).code())) {
             return Response.failed(Outcome.text(reply));
         }
         String problem = status + " " + body.text("code") + ": ";

@@ -1,10 +1,10 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.HistoryStatus;
-import io.balsa.client.NotAppliedException;
 import io.balsa.kv.HistoryCommand;
 import java.util.Set;
 
@@ -50,7 +50,7 @@ record RevisionFloor(long etcdRevision) {
             }
             apply(client);
             return describe(false);
-        } catch (NotAppliedException rejected) {
+        } catch (BalsaException rejected) {
             if (!UNAVAILABLE.contains(rejected.code())) {
                 throw rejected;
             }

@@ -1,45 +1,68 @@
 package io.balsa.client.internal.call;
 
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.BatchFormat;
-import java.time.Duration;
-import java.util.function.LongSupplier;
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.write.ServerFeatures;
+import io.balsa.client.internal.write.ServerFeatures.Feature;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the format of one lane's batches. Writes are binary unless the lane's server has recently rejected that
- * format. Reads and renewals have no values to escape, so they are always JSON. Thread-safe.
+ * Chooses the format of one lane's batches. Writes are binary if the endpoint allows that. Reads and renewals have no
+ * values to escape, so they are always JSON. Thread-safe.
+ *
+ * <p>A proxy may deny batches, but its denial does not prove that nothing was applied. Writes that cannot be repeated
+ * therefore use a format only after an empty batch has tested it.
  */
 final class BatchFormatChoice {
-    /** After this time, the binary format is tried again, because the server may have been upgraded. */
-    static final Duration FALLBACK_TIME = Duration.ofMinutes(1);
-
+    private final Endpoint endpoint;
     private final BatchEntry.Queue queue;
-    private final LongSupplier nanoTime;
-    private volatile long binaryFromNanos;
+    private final ServerFeatures features;
+    private volatile @Nullable BatchFormat tested;
 
-    BatchFormatChoice(BatchEntry.Queue queue, LongSupplier nanoTime) {
+    BatchFormatChoice(Endpoint endpoint, BatchEntry.Queue queue, ServerFeatures features) {
+        this.endpoint = endpoint;
         this.queue = queue;
-        this.nanoTime = nanoTime;
-        this.binaryFromNanos = nanoTime.getAsLong();
+        this.features = features;
     }
 
+    /** Returns the format for the next batch, or null if each operation needs its own request. */
+    @Nullable
     BatchFormat next() {
-        return queue == BatchEntry.Queue.WRITES && nanoTime.getAsLong() - binaryFromNanos >= 0
+        if (!features.has(endpoint, Feature.BATCHES)) {
+            return null;
+        }
+        return queue == BatchEntry.Queue.WRITES && features.has(endpoint, Feature.BINARY_BATCHES)
                 ? BatchFormat.BINARY
                 : BatchFormat.JSON;
     }
 
-    /**
-     * Switches to JSON if this status rejects the binary format. An older server responds with 400, and a proxy that
-     * filters content types with 403 or 415. In each case, no operation has been executed.
-     *
-     * @return whether the batch should be sent again
-     */
-    boolean fallBack(BatchFormat sent, int status) {
-        if (sent != BatchFormat.BINARY || (status != 400 && status != 403 && status != 415)) {
-            return false;
+    boolean needsTest(BatchFormat format) {
+        return format != tested && features.mayBeProxy(endpoint);
+    }
+
+    /** Trusts the format unless it is denied, because an outage must not hold back the writes. */
+    void testStarted(BatchFormat format) {
+        tested = format;
+    }
+
+    void onTestResponse(BatchFormat sent, HttpTransport.Reply reply) {
+        // Balsa may reject the batch for being empty.
+        if (!Problem.read(reply).code().equals("bad_request")) {
+            onError(sent, reply.status());
         }
-        binaryFromNanos = nanoTime.getAsLong() + FALLBACK_TIME.toNanos();
-        return true;
+    }
+
+    /** Records the status of a failed batch. An older server rejects a format with 400, and a proxy with 403 or 415. */
+    void onError(BatchFormat sent, int status) {
+        if (sent == BatchFormat.BINARY && (status == 400 || status == 403 || status == 415)) {
+            features.markMissing(endpoint, Feature.BINARY_BATCHES);
+            tested = null;
+        } else if (status == 403 || status == 404 || status == 405 || status == 415) {
+            features.markMissing(endpoint, Feature.BATCHES);
+            tested = null;
+        }
     }
 }

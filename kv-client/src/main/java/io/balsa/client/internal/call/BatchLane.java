@@ -6,11 +6,13 @@ import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.BatchFormat;
 import io.balsa.client.internal.protocol.BatchResponse;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.write.ServerFeatures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ public final class BatchLane {
      * Lease renewals have separate limits.
      */
     static final int REQUESTS_MAX = 4;
+
+    /** Limits the writes with IDs that pile up at a paused server, whose sessions could evict each other. */
+    public static final int SESSIONS_MAX = 8 * OPERATIONS_MAX;
 
     /** After this time, an unanswered request no longer holds back the next batch, because its server may be dead. */
     public static final Duration REQUEST_MAX = Duration.ofSeconds(2);
@@ -57,7 +62,7 @@ public final class BatchLane {
     private final BatchingSender.Opener transport;
     private final Scheduler timer;
     private final BiConsumer<Runnable, Runnable> delivery;
-    private final BooleanSupplier stopped;
+    private final BooleanSupplier paused;
     private final BatchFormatChoice formats;
 
     // Guarded by this.
@@ -66,9 +71,15 @@ public final class BatchLane {
     /** The slots of the in-flight requests, oldest first. */
     private final Deque<Slot> slots = new ArrayDeque<>();
 
+    /** The batches with write IDs that may still be waiting for a response, with or without a slot. */
+    private final List<SentBatch> unanswered = new ArrayList<>();
+
+    /** Whether a write that cannot be repeated has been queued since the queue was last empty. */
+    private boolean hasUnrepeatable;
+
     private boolean sending;
-    /** Whether the server does not support batches, so that each operation is sent separately. */
-    private boolean batchesUnsupported;
+    /** The slot of the latest empty batch that tests a format, or null. */
+    private @Nullable Slot test;
 
     BatchLane(
             Endpoint endpoint,
@@ -76,18 +87,20 @@ public final class BatchLane {
             BatchingSender.Opener transport,
             Scheduler timer,
             BiConsumer<Runnable, Runnable> delivery,
-            BooleanSupplier stopped) {
+            ServerFeatures features,
+            BooleanSupplier paused) {
         this.endpoint = endpoint;
         this.queue = queue;
         this.transport = transport;
         this.timer = timer;
         this.delivery = delivery;
-        this.stopped = stopped;
-        this.formats = new BatchFormatChoice(queue, timer::nanoTime);
+        this.paused = paused;
+        this.formats = new BatchFormatChoice(endpoint, queue, features);
     }
 
     void enter(BatchedExchange exchange) {
         synchronized (this) {
+            hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
             waiting.add(exchange);
             waitingBytes += exchange.batchEntry.bytesMax();
         }
@@ -95,7 +108,7 @@ public final class BatchLane {
     }
 
     /** Sends requests until the queue is empty or no slot is free. Returns immediately if another thread is sending. */
-    private void sendPending() {
+    void sendPending() {
         synchronized (this) {
             if (sending) {
                 return;
@@ -116,31 +129,59 @@ public final class BatchLane {
 
     /** Sends one request. If nothing can be sent, it clears {@link #sending} and returns false. */
     private boolean sendNext() {
+        BatchFormat format = formats.next();
         List<BatchedExchange> next;
         Slot slot;
         synchronized (this) {
-            next = take();
-            if (next.isEmpty()) {
+            while (!slots.isEmpty() && timer.nanoTime() - slots.element().takenAtNanos > SLOT_NANOS_MAX) {
+                slots.remove();
+            }
+            boolean isHeld = paused.getAsBoolean() || (test != null && slots.contains(test));
+            boolean needsTest = !isHeld && format != null && needsTest(format);
+            next = isHeld || needsTest ? List.of() : take(format != null);
+            if (next.isEmpty() && !needsTest) {
                 sending = false;
                 return false;
             }
             slot = new Slot();
             slots.add(slot);
+            test = needsTest ? slot : null;
         }
-        if (next.size() == 1) {
+        if (format == null || next.size() == 1) {
             sendAlone(next.get(0), slot);
+        } else if (next.isEmpty()) {
+            sendTest(format, slot);
         } else {
-            new SentBatch(next, slot).send();
+            new SentBatch(next, format, slot).send();
         }
         return true;
     }
 
-    private synchronized List<BatchedExchange> take() {
+    // Guarded by this. The test starts as soon as a write must wait, so that it usually adds no delay.
+    private boolean needsTest(BatchFormat format) {
+        return hasUnrepeatable && waiting.size() > (slots.isEmpty() ? 1 : 0) && formats.needsTest(format);
+    }
+
+    private void sendTest(BatchFormat format, Slot slot) {
+        formats.testStarted(format);
+        HttpTransport.Exchange request = transport.open(endpoint, BatchRequest.empty(format));
+        Runnable disarm = timer.arm(REQUEST_MAX, request::abort);
+        var unused = request.reply().whenComplete((reply, failure) -> {
+            disarm.run();
+            if (reply != null) {
+                formats.onTestResponse(format, reply);
+            }
+            slot.release();
+        });
+        request.start();
+    }
+
+    private synchronized List<BatchedExchange> take(boolean mayBatch) {
         List<BatchedExchange> taken = List.of();
-        if (stopped.getAsBoolean() || !canSend()) {
+        if (mayBatch && !canSend()) {
             return taken;
         }
-        int operationsMax = batchesUnsupported ? 1 : queue == BatchEntry.Queue.RENEWALS ? RENEWALS_MAX : OPERATIONS_MAX;
+        int operationsMax = !mayBatch ? 1 : queue == BatchEntry.Queue.RENEWALS ? RENEWALS_MAX : OPERATIONS_MAX;
         long bytes = 0;
         BatchedExchange first;
         while (taken.size() < operationsMax && (first = waiting.peek()) != null) {
@@ -162,35 +203,53 @@ public final class BatchLane {
 
     // Guarded by this.
     private boolean canSend() {
-        while (!slots.isEmpty() && timer.nanoTime() - slots.element().takenAtNanos > SLOT_NANOS_MAX) {
-            slots.remove();
-        }
         int requests = slots.size();
         if (queue == BatchEntry.Queue.RENEWALS) {
             // One stalled request must not delay the renewals of other leases.
-            return batchesUnsupported
-                    || requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
+            return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= OPERATIONS_MAX || waitingBytes >= BYTES_MAX;
-        return requests == 0 || batchesUnsupported || (requests < REQUESTS_MAX && isFull);
+        return (requests == 0 || (requests < REQUESTS_MAX && isFull)) && sessionsInUse() < SESSIONS_MAX;
     }
 
-    private void sendAlone(BatchedExchange exchange, @Nullable Slot slot) {
+    // Guarded by this.
+    private int sessionsInUse() {
+        unanswered.removeIf(SentBatch::hasEnded);
+        int sessions = 0;
+        for (SentBatch batch : unanswered) {
+            sessions += batch.operations.size();
+        }
+        return sessions;
+    }
+
+    private void sendAlone(BatchedExchange exchange, Slot slot) {
         HttpTransport.Exchange request =
                 transport.open(endpoint, exchange.operation.request().get());
-        if (!exchange.assignRequest(request)) {
+        if (!exchange.assignRequest(request, new SentAlone(request, slot))) {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
-            if (slot != null) {
-                slot.release();
-            }
+            slot.release();
             exchange.end(reply, failure);
         });
-        if (slot != null) {
-            slot.releaseAfter(slotTime());
-        }
+        slot.releaseAfter(slotTime());
         request.start();
+    }
+
+    private record SentAlone(HttpTransport.Exchange request, Slot slot) implements BatchedExchange.Carrier {
+        @Override
+        public void abandoned() {} // The operation aborts its own request.
+
+        @Override
+        public void markOverdue() {
+            request.markOverdue();
+            slot.release();
+        }
+
+        @Override
+        public HttpTransport.Transfer transfer() {
+            return request.transfer();
+        }
     }
 
     private Duration slotTime() {
@@ -204,7 +263,7 @@ public final class BatchLane {
         sendPending();
     }
 
-    /** A permit for one in-flight request. It is released once, on the response or after a timeout. */
+    /** A permit for one in-flight request. It is released on the response or after a timeout, and each may let the next request start. */
     private final class Slot {
         private final long takenAtNanos = timer.nanoTime();
         private Runnable disarm = () -> {};
@@ -218,17 +277,10 @@ public final class BatchLane {
         void release() {
             synchronized (this) {
                 disarm.run();
-                if (released) {
-                    return;
-                }
                 released = true;
             }
             requestEnded(this);
         }
-    }
-
-    private synchronized void disableBatching() {
-        batchesUnsupported = true;
     }
 
     /** Sends operations again that the server has not executed, ahead of those that are waiting. */
@@ -249,32 +301,54 @@ public final class BatchLane {
     private final class SentBatch implements BatchedExchange.Carrier {
         private final List<BatchedExchange> operations;
         private final Slot slot;
-        private final BatchFormat format = formats.next();
-        private HttpTransport.@Nullable Exchange request;
+        private final BatchFormat format;
+        private final HttpTransport.Exchange request;
+        private final AtomicBoolean isOverdue = new AtomicBoolean();
 
         // Guarded by this.
         private int left;
         /** The operations in the request body, in order. Set when a connection is available and the body is built. */
         private List<BatchedExchange> written = List.of();
 
-        SentBatch(List<BatchedExchange> operations, Slot slot) {
+        SentBatch(List<BatchedExchange> operations, BatchFormat format, Slot slot) {
+            this.format = format;
             this.operations = operations;
             this.slot = slot;
             this.left = operations.size();
+            this.request = transport.open(endpoint, BatchRequest.of(queue, format, operations, this::body));
         }
 
         void send() {
-            HttpTransport.Exchange opened =
-                    transport.open(endpoint, BatchRequest.of(queue, format, operations, this::body));
-            request = opened;
             for (BatchedExchange operation : operations) {
                 if (!operation.assignBatch(this)) {
                     abandoned();
                 }
             }
-            var unused = opened.reply().whenComplete(this::onResponse);
+            var unused = request.reply().whenComplete(this::onResponse);
             slot.releaseAfter(slotTime());
-            opened.start();
+            request.start();
+            if (operations.get(0).batchEntry.writeId() != null) {
+                synchronized (BatchLane.this) {
+                    unanswered.add(this);
+                }
+            }
+        }
+
+        boolean hasEnded() {
+            return isOverdue.get() || request.reply().isDone();
+        }
+
+        @Override
+        public void markOverdue() {
+            if (!isOverdue.getAndSet(true)) {
+                request.markOverdue();
+                slot.release();
+            }
+        }
+
+        @Override
+        public HttpTransport.Transfer transfer() {
+            return request.transfer();
         }
 
         private byte[] body() {
@@ -294,9 +368,7 @@ public final class BatchLane {
                     return;
                 }
             }
-            if (request != null) {
-                request.abort();
-            }
+            request.abort();
         }
 
         private synchronized List<BatchedExchange> written() {
@@ -317,12 +389,10 @@ public final class BatchLane {
         private void deliver(HttpTransport.Reply reply) {
             if (reply.status() == 200) {
                 deliver(BatchResponse.of(reply, written().size()));
-            } else if (formats.fallBack(format, reply.status())) {
-                requeue(operations);
-            } else if (isBatchRejected(reply.status())) {
-                operations.forEach(operation -> sendAlone(operation, null));
             } else {
-                operations.forEach(operation -> operation.end(reply, null));
+                formats.onError(format, reply.status());
+                HttpTransport.Reply whole = reply.forBatch();
+                operations.forEach(operation -> operation.end(whole, null));
             }
         }
 
@@ -339,18 +409,6 @@ public final class BatchLane {
             if (!again.isEmpty()) {
                 requeue(again);
             }
-        }
-
-        /**
-         * Returns whether an older server or a proxy rejected the batch as a whole, so that its operations should be
-         * sent separately. The statuses 401, 408 and 429 are excluded, because separate requests would fail in the same
-         * way.
-         */
-        private boolean isBatchRejected(int status) {
-            if (status == 404 || status == 405) {
-                disableBatching();
-            }
-            return status >= 400 && status < 500 && status != 401 && status != 408 && status != 429;
         }
     }
 }

@@ -31,6 +31,10 @@ final class BatchRequest {
         return new HttpTransport.Request("POST", target.toString(), headers(format, operations), body);
     }
 
+    static HttpTransport.Request empty(BatchFormat format) {
+        return new HttpTransport.Request("POST", "/v1/batch", format.headers(), () -> format.encode(List.of()));
+    }
+
     /**
      * Returns the headers of a batch: the oldest {@code Idempotency-Since} revision of its operations, and the observer
      * headers of the first operation that has any.

@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
  * request body is built is left out of it, and so is certainly not applied. Thread-safe.
  */
 final class BatchedExchange implements HttpTransport.Exchange {
-    /** One request that carries several operations. */
+    /** The request that carries this operation. */
     interface Carrier {
         /** Called when one of the request's operations is aborted. */
         void abandoned();
+
+        void markOverdue();
+
+        HttpTransport.Transfer transfer();
     }
 
     final Operation<?> operation;
@@ -45,8 +49,8 @@ final class BatchedExchange implements HttpTransport.Exchange {
     }
 
     /** Assigns this operation to an unbatched request. Returns false if it has been aborted. */
-    synchronized boolean assignRequest(HttpTransport.Exchange request) {
-        carrier = null;
+    synchronized boolean assignRequest(HttpTransport.Exchange request, Carrier single) {
+        carrier = single;
         written = false;
         alone = aborted ? null : request;
         return !aborted;
@@ -96,6 +100,24 @@ final class BatchedExchange implements HttpTransport.Exchange {
             }
         }
         return request.maybeSent();
+    }
+
+    private synchronized @Nullable Carrier carrier() {
+        return carrier;
+    }
+
+    @Override
+    public void markOverdue() {
+        Carrier request = carrier();
+        if (request != null) {
+            request.markOverdue();
+        }
+    }
+
+    @Override
+    public HttpTransport.Transfer transfer() {
+        Carrier request = carrier();
+        return request == null ? HttpTransport.Transfer.SMALL : request.transfer();
     }
 
     @Override

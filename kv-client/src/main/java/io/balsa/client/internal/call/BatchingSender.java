@@ -1,13 +1,14 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.Endpoint;
-import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,10 @@ public final class BatchingSender implements Sender {
     private final BiConsumer<Runnable, Runnable> delivery;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
+    private final AtomicInteger collecting = new AtomicInteger();
     private volatile boolean stopped;
 
-    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue, ExpectedCluster cluster) {
+    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue, Cluster cluster) {
         // Written by hand for a faster first call, as in Endpoint.
         @Override
         public boolean equals(@Nullable Object other) {
@@ -53,7 +55,7 @@ public final class BatchingSender implements Sender {
     }
 
     @Override
-    public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, ExpectedCluster cluster) {
+    public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
         BatchEntry batchEntry = operation.batchEntry();
         if (batchEntry == null) {
             return transport.open(endpoint, operation.request().get().expecting(cluster));
@@ -66,8 +68,20 @@ public final class BatchingSender implements Sender {
                         (server, request) -> transport.open(server, request.expecting(cluster)),
                         timer,
                         delivery,
-                        () -> stopped));
+                        cluster.features(),
+                        () -> stopped || collecting.get() > 0));
         return new BatchedExchange(lane, operation, batchEntry);
+    }
+
+    @Override
+    public void together(Runnable task) {
+        collecting.incrementAndGet();
+        try {
+            task.run();
+        } finally {
+            collecting.decrementAndGet();
+            lanes.values().forEach(BatchLane::sendPending);
+        }
     }
 
     @Override

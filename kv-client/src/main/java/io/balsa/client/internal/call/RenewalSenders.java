@@ -1,9 +1,9 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.Endpoint;
-import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Scheduler;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class RenewalSenders {
         private boolean wasAlone;
 
         @Override
-        public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, ExpectedCluster cluster) {
+        public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
             if (oldest == null || oldest.reply().isDone()) {
                 oldest = batches.open(endpoint, operation, cluster);
                 return oldest;

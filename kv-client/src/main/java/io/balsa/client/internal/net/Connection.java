@@ -214,7 +214,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 number(response.headers().get("Kv-Write-Since")),
                 response.headers().get("Raft-Leader-Url", ""),
                 response.headers().get(HttpHeaderNames.DATE, ""),
-                length == body.length ? body : Arrays.copyOf(body, length));
+                length == body.length ? body : Arrays.copyOf(body, length),
+                false);
         // Do not reuse the connection if the server responded before the whole request was written.
         boolean isReusable = HttpUtil.isKeepAlive(response)
                 && written != null

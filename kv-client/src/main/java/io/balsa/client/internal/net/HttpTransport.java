@@ -111,6 +111,7 @@ public interface HttpTransport extends AutoCloseable {
      * @param writeSince the log index for new write IDs, or -1 if the response does not offer write sessions
      * @param leaderUrl the leader's URL if a follower forwarded the request, otherwise empty
      * @param date the {@code Date} header, or empty
+     * @param isForBatch whether it describes a batch as a whole, instead of the operation that receives it
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Reply(
@@ -121,13 +122,18 @@ public interface HttpTransport extends AutoCloseable {
             long writeSince,
             String leaderUrl,
             String date,
-            byte[] body) {
+            byte[] body,
+            boolean isForBatch) {
         public Reply(int status, String location, String retryAfter, long revision, byte[] body) {
-            this(status, location, retryAfter, revision, -1, "", "", body);
+            this(status, location, retryAfter, revision, -1, "", "", body, false);
         }
 
         public Reply(int status, String location, String retryAfter, byte[] body) {
             this(status, location, retryAfter, -1, body);
+        }
+
+        public Reply forBatch() {
+            return new Reply(status, location, retryAfter, revision, writeSince, leaderUrl, date, body, true);
         }
     }
 

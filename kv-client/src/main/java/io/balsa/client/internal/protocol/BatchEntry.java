@@ -5,6 +5,7 @@ import io.balsa.client.internal.support.JsonBytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the key, which must be UTF-8; for a renewal, the lease ID in decimal
  * @param value the value, or null if the operation has none
+ * @param writeId supplies the write ID when the entry is encoded, or is null
  * @param timeout how long the caller waits
  */
 @SuppressWarnings("ArrayRecordComponent")
@@ -22,7 +24,7 @@ public record BatchEntry(
         byte @Nullable [] value,
         Precondition condition,
         @Nullable IdempotencyKey idempotencyKey,
-        @Nullable WriteId writeId,
+        @Nullable Supplier<WriteId> writeId,
         Duration timeout) {
     /**
      * The batch queues. Only operations of one queue share a batch, so that a slow read cannot delay a write, and
@@ -65,8 +67,12 @@ public record BatchEntry(
                 timeout);
     }
 
-    BatchEntry with(WriteId id) {
+    BatchEntry with(Supplier<WriteId> id) {
         return new BatchEntry(queue, op, key, value, condition, null, id, timeout);
+    }
+
+    public boolean isRepeatable() {
+        return queue != Queue.WRITES || writeId != null || idempotencyKey != null;
     }
 
     /** Returns an upper bound on the size in either {@link BatchFormat}. Escaping expands a key byte to at most six bytes. */
@@ -94,7 +100,7 @@ public record BatchEntry(
         }
         json.raw(condition.json());
         if (writeId != null) {
-            json.raw(",\"writeId\":\"").raw(writeId.toHex()).raw("\"");
+            json.raw(",\"writeId\":\"").raw(writeId.get().toHex()).raw("\"");
         }
         if (idempotencyKey != null) {
             json.raw(",\"idempotencyKey\":");

@@ -31,7 +31,15 @@ public final class BatchResponse {
 
     /** Returns whether the server skipped this operation because the batch response was full, so it must be resent. */
     public static boolean mustBeResent(HttpTransport.Reply reply) {
-        return reply.status() == 503 && Problem.read(reply.body()).code().equals(FULL);
+        return reply.status() == 503 && Problem.read(reply).code().equals(FULL);
+    }
+
+    /**
+     * Returns whether this status of a whole batch suggests that separate requests could succeed. That excludes 401, 408
+     * and 429, which would affect them too.
+     */
+    public static boolean isDenial(int status) {
+        return status >= 400 && status < 500 && status != 401 && status != 408 && status != 429;
     }
 
     private static @Nullable List<HttpTransport.Reply> read(HttpTransport.Reply batch) throws IOException {
@@ -89,6 +97,7 @@ public final class BatchResponse {
                 batch.writeSince(),
                 batch.leaderUrl(),
                 batch.date(),
-                Arrays.copyOfRange(batch.body(), from, to));
+                Arrays.copyOfRange(batch.body(), from, to),
+                false);
     }
 }

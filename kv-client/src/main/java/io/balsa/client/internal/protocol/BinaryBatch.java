@@ -71,7 +71,7 @@ final class BinaryBatch {
             fields.add(new Field(IDEMPOTENCY_KEY, JsonBytes.ascii(entry.idempotencyKey().text)));
         }
         if (entry.writeId() != null) {
-            fields.add(new Field(WRITE_ID, entry.writeId().toBytes()));
+            fields.add(new Field(WRITE_ID, entry.writeId().get().toBytes()));
         }
         return fields;
     }

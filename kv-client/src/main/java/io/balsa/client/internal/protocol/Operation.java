@@ -83,10 +83,15 @@ public record Operation<T>(
     }
 
     /** Returns a copy whose requests carry the write ID in place of any idempotency key. */
-    public Operation<T> with(WriteId id) {
+    public Operation<T> with(Supplier<WriteId> id) {
         BatchEntry entry = batchEntry == null ? null : batchEntry.with(id);
         return new Operation<>(
-                verb, key, reads, acceptsNotFound, () -> id.addTo(request.get()), entry, decoder, headers);
+                verb, key, reads, acceptsNotFound, () -> WriteId.addTo(request.get(), id), entry, decoder, headers);
+    }
+
+    /** Returns a copy that is never batched. */
+    public Operation<T> alone() {
+        return new Operation<>(verb, key, reads, acceptsNotFound, request, null, decoder, headers);
     }
 
     /** Returns whether an error response is a valid result, namely a missing key for a read. */

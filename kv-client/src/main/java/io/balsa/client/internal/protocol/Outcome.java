@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Classifies a response as a success, a redirect, a rejection or an unknown outcome. */
+/**
+ * Classifies a response as a success, a redirect, a rejection or an unknown outcome. What that proves about a write is
+ * for {@code WriteFate} to decide.
+ */
 public sealed interface Outcome {
     int CHARS_QUOTED_MAX = 60;
     /** The status of a conditional read whose key has not changed. */
@@ -15,17 +18,22 @@ public sealed interface Outcome {
     /** The start of the error message that a server returns for plain HTTP on a TLS port. */
     String WANTS_TLS = "this port speaks HTTPS";
 
+    /** Returns whether Balsa itself has rejected a request. A proxy can send any status after it has passed one on. */
+    default boolean isOwnRejection() {
+        return false;
+    }
+
     /** The request succeeded. */
     record Done(HttpTransport.Reply reply) implements Outcome {}
 
-    /** The request was not applied and should be sent to {@code leader}. */
-    record Redirect(Endpoint leader) implements Outcome {}
+    /** The request should be sent to {@code leader}. */
+    record Redirect(Endpoint leader, boolean isOwnRejection) implements Outcome {}
 
-    /** The request was not applied: the endpoint is not a Balsa server, is a proxy that denies it, or requires TLS. */
-    record WrongServer(String code, String text) implements Outcome {}
+    /** The endpoint is not a Balsa server, is a proxy that denies the request, or requires TLS. */
+    record WrongServer(String code, String text, boolean isOwnRejection) implements Outcome {}
 
     /**
-     * The request was rejected and not applied.
+     * Balsa has rejected the request, or a proxy reports a size or rate limit.
      *
      * @param delay the server's {@code Retry-After} delay, or zero
      * @param leader the server to try instead, or null
@@ -34,8 +42,14 @@ public sealed interface Outcome {
             Problem problem,
             String text,
             boolean retryable,
+            boolean isBusy,
             Duration delay,
-            @Nullable Endpoint leader) implements Outcome {}
+            @Nullable Endpoint leader) implements Outcome {
+        @Override
+        public boolean isOwnRejection() {
+            return problem.notApplied();
+        }
+    }
 
     /** The request may have been applied, or may still be applied later. */
     record Unknown(String code, String text) implements Outcome {}
@@ -45,31 +59,29 @@ public sealed interface Outcome {
         if ((status >= 200 && status < 300) || status == NOT_MODIFIED) {
             return new Done(reply);
         }
+        Problem problem = Problem.read(reply);
         if (status >= 300 && status < 400) {
-            // A redirect means that the request was not applied, even if it cannot be followed.
             Endpoint leader = status == 307 || status == 308 ? Endpoint.ofLocation(reply.location()) : null;
-            return leader != null ? new Redirect(leader) : wrongServer(reply);
+            return leader != null ? new Redirect(leader, problem.notApplied()) : wrongServer(reply, problem);
         }
-        Problem problem = Problem.read(reply.body());
         String text = status
                 + (problem.code().isEmpty() ? "" : " " + problem.code())
                 + (problem.detail().isEmpty() ? "" : ": " + OneLine.ofReason(problem.detail()));
-        // A response without a problem document comes from a proxy or another service. If it is a 4xx, the request
-        // never reached a Balsa server.
+        // A response without a problem document comes from a proxy or another service.
         boolean rejectedByProxy = problem.code().isEmpty() && status >= 400 && status < 500 && status != 408;
         if (rejectedByProxy && !isLimitExceeded(status)) {
-            return wrongServer(reply);
+            return wrongServer(reply, problem);
         }
         if (isEtcdPort(status, problem.code())) {
-            return new WrongServer("http_" + status, "this is an etcd port; use the server's --http address");
+            return new WrongServer("http_" + status, "this is an etcd port; use the server's --http address", true);
         }
         if (status == 400 && problem.detail().startsWith(WANTS_TLS)) {
-            return new WrongServer("tls_failed", problem.detail());
+            return new WrongServer("tls_failed", problem.detail(), true);
         }
         if (problem.notApplied() || rejectedByProxy) {
             boolean retryable = problem.retryable() || (rejectedByProxy && status == 429);
             Endpoint leader = problem.leader() == null ? null : Endpoint.ofLocation(problem.leader());
-            return new Refused(problem, text, retryable, retryAfter(reply), leader);
+            return new Refused(problem, text, retryable, status == 429, retryAfter(reply), leader);
         }
         return new Unknown(problem.code().isEmpty() ? "http_" + status : problem.code(), text);
     }
@@ -84,8 +96,8 @@ public sealed interface Outcome {
         return status == 413 || status == 414 || status == 429 || status == 431;
     }
 
-    private static WrongServer wrongServer(HttpTransport.Reply reply) {
-        return new WrongServer("http_" + reply.status(), ofWrongServer(reply));
+    private static WrongServer wrongServer(HttpTransport.Reply reply, Problem problem) {
+        return new WrongServer("http_" + reply.status(), ofWrongServer(reply), problem.notApplied());
     }
 
     /** Describes an error response for messages. */

@@ -2,6 +2,7 @@ package io.balsa.client.internal.protocol;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,12 @@ public record Problem(
     public static final String FORBIDDEN = "forbidden";
     public static final String HISTORY_OFF = "history_off";
 
-    /** Parses a response body. Anything but a problem document yields an empty code and an unknown outcome. */
-    public static Problem read(byte[] body) {
+    /**
+     * Parses a response. Anything but a problem document yields an empty code and an unknown outcome. So does a document
+     * with another status than its response, which a proxy has fetched as its error page.
+     */
+    public static Problem read(HttpTransport.Reply reply) {
+        int status = reply.status();
         String code = "";
         String detail = "";
         String outcome = "";
@@ -41,7 +46,7 @@ public record Problem(
         long actual = -1;
         long modRevision = 0;
         long oldest = -1;
-        try (JsonParser json = Responses.parser(body)) {
+        try (JsonParser json = Responses.parser(reply.body())) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 return nothing();
             }
@@ -49,6 +54,7 @@ public record Problem(
                 String name = json.currentName();
                 json.nextToken();
                 switch (name) {
+                    case "status" -> status = json.getValueAsInt();
                     case "code" -> code = json.getValueAsString("");
                     case "detail" -> detail = json.getValueAsString("");
                     case "outcome" -> outcome = json.getValueAsString("");
@@ -62,6 +68,10 @@ public record Problem(
                 }
             }
         } catch (IOException notJson) {
+            return nothing();
+        }
+        boolean isOtherFormat = outcome.isEmpty() && detail.isEmpty() && !Outcome.isEtcdPort(status, code);
+        if (status != reply.status() || isOtherFormat) {
             return nothing();
         }
         return new Problem(

@@ -44,22 +44,12 @@ public final class ProxySafeForm {
         return "/v1/" + collection + "?name=" + parts.group(2) + (parts.group(4) == null ? "" : "&" + parts.group(4));
     }
 
-    /** Returns whether {@code problem} is an older server's rejection of the rewritten request of an operation. */
-    public static boolean isUnsupported(Operation<?> original, Problem problem) {
-        return isUnknownForm(problem) && isRewritten(original.request().get());
-    }
-
-    static boolean isUnknownForm(Problem problem) {
-        return switch (problem.code()) {
-            case "method_not_allowed", "not_found" -> true;
-            case "bad_request" ->
-                problem.detail().startsWith("unknown parameter")
-                        || problem.detail().contains("' is not known to ");
-            default -> false;
-        };
-    }
-
-    private static boolean isRewritten(HttpTransport.Request request) {
+    public static boolean changes(HttpTransport.Request request) {
         return !of(request).target().equals(request.target());
+    }
+
+    /** Returns whether the rewritten request has a path that older servers do not know. */
+    public static boolean needsNewPath(HttpTransport.Request request) {
+        return withNameInQuery(request.target()).startsWith("/v1/tokens?");
     }
 }

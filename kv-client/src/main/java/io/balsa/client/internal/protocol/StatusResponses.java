@@ -3,11 +3,14 @@ package io.balsa.client.internal.protocol;
 import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.ServerStatus;
+import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Parses server and cluster status responses. */
@@ -17,6 +20,10 @@ public final class StatusResponses {
     public static ServerStatus server(HttpTransport.Reply reply) throws IOException {
         StatusReader status = new StatusReader();
         Responses.object(reply, status);
+        return server(status);
+    }
+
+    private static ServerStatus server(StatusReader status) throws IOException {
         return new ServerStatus(
                 status.need("id", status.id),
                 status.need("role", status.role),
@@ -29,15 +36,28 @@ public final class StatusResponses {
                 status.version);
     }
 
-    /** Returns a field of {@code /v1/status} that only routing needs, or 0 if the server does not report it. */
-    public static long number(HttpTransport.Reply reply, String field) {
-        StatusReader status = new StatusReader();
-        try {
-            Responses.object(reply, status);
-        } catch (IOException notAStatus) {
-            return 0;
+    static ServerReport report(HttpTransport.Reply reply) throws IOException {
+        StatusReader fields = new StatusReader();
+        Responses.object(reply, fields);
+        return new ServerReport(
+                fields.role == null ? null : server(fields),
+                fields.clusterId,
+                fields.memberUrls,
+                reply.writeSince(),
+                fields.numbers.orElse("transferTerm", 0),
+                fields.numbers.orElse("leaderContactMillis", 0),
+                false);
+    }
+
+    private static Set<Endpoint> endpoints(JsonParser json) throws IOException {
+        Set<Endpoint> endpoints = new HashSet<>();
+        for (String url : Responses.array(json, JsonParser::getText)) {
+            Endpoint endpoint = Endpoint.ofLocation(url);
+            if (endpoint != null) {
+                endpoints.add(endpoint);
+            }
         }
-        return status.numbers.orElse(field, 0);
+        return endpoints;
     }
 
     public static ClusterStatus cluster(HttpTransport.Reply reply) throws IOException {
@@ -96,6 +116,8 @@ public final class StatusResponses {
         private @Nullable String leaderUrl;
         private @Nullable String raftAddress;
         private @Nullable String httpUrl;
+        private @Nullable Set<Endpoint> memberUrls;
+        private String clusterId = "";
         private String version = "";
         private String health = "unknown";
         private String healthSummary = "";
@@ -111,6 +133,8 @@ public final class StatusResponses {
                 case "leaderUrl" -> leaderUrl = json.getValueAsString();
                 case "raftAddress" -> raftAddress = json.getValueAsString();
                 case "httpUrl" -> httpUrl = json.getValueAsString();
+                case "memberUrls" -> memberUrls = endpoints(json);
+                case "clusterId" -> clusterId = json.getValueAsString("");
                 case "version" -> version = json.getText();
                 case "health" -> health = json.getValueAsString("unknown");
                 case "healthSummary" -> healthSummary = json.getValueAsString("");

@@ -3,6 +3,8 @@ package io.balsa.client.internal.routing;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.write.ServerFeatures;
+import io.balsa.client.internal.write.WriteSessions;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ public final class Cluster implements ExpectedCluster {
     public static final String REPLACED = "cluster_replaced";
 
     private final Endpoints endpoints;
+    private final ServerFeatures features;
     private final WriteSessions sessions;
     private final AtomicLong responses = new AtomicLong();
     private volatile String uuid;
@@ -24,8 +27,13 @@ public final class Cluster implements ExpectedCluster {
 
     Cluster(Endpoints endpoints, String uuid) {
         this.endpoints = endpoints;
-        this.sessions = new WriteSessions(endpoints::nanoTime);
+        this.features = new ServerFeatures(endpoints::nanoTime);
+        this.sessions = new WriteSessions(features);
         this.uuid = uuid;
+    }
+
+    public ServerFeatures features() {
+        return features;
     }
 
     public WriteSessions sessions() {

@@ -4,8 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimeLimit;
@@ -46,9 +45,6 @@ public final class ClusterSurvey {
 
     private static final String SEVERAL = "the endpoints lead to several other clusters";
     private static final String BESIDE = "it has seen that cluster beside its own; restart the client to switch";
-
-    /** Gateways pass this request like any call. */
-    private static final HttpTransport.Request STATUS = Operation.getRequest(RequestTarget.path("/v1/status"));
 
     private final Endpoints endpoints;
     private final HttpTransport transport;
@@ -250,13 +246,13 @@ public final class ClusterSurvey {
             }
 
             void send() {
-                HttpTransport.Exchange exchange = transport.openUrgent(server, STATUS.expecting(this));
+                HttpTransport.Exchange exchange = transport.openUrgent(server, ServerReport.STATUS.expecting(this));
                 Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
                 var unused = exchange.reply().whenComplete((reply, failure) -> {
                     disarm.run();
                     // Releases up to 0.4.0 report no UUID, so their servers may belong to the client's cluster.
-                    onResponse(
-                            Objects.requireNonNullElse(actual, LeaderSearch.status(reply) == null ? NONE : own.uuid()));
+                    onResponse(Objects.requireNonNullElse(
+                            actual, ServerReport.of(reply).status() == null ? NONE : own.uuid()));
                 });
                 exchange.start();
             }

@@ -1,7 +1,9 @@
 package io.balsa.client.internal.routing;
 
+import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.ServerReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +34,6 @@ public final class Endpoints {
 
     private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How long an endpoint counts as an older release. This is short, because its requests lack protection. */
-    private static final long OLDER_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final int configured;
     private final boolean learns;
     private final boolean followsReplacement;
@@ -44,8 +43,6 @@ public final class Endpoints {
     private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
     /** The time of the last failure of each endpoint that has not responded since. */
     private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
-
-    private final Map<Endpoint, Long> olderReleaseAtNanos = new ConcurrentHashMap<>();
 
     private final Set<Endpoint> recentLeaders = ConcurrentHashMap.newKeySet();
 
@@ -206,7 +203,7 @@ public final class Endpoints {
             advertised = null;
             advertisedUrl = "";
         }
-        for (Map<Endpoint, Long> notes : List.of(respondedAtNanos, failedAtNanos, olderReleaseAtNanos, terms)) {
+        for (Map<Endpoint, Long> notes : List.of(respondedAtNanos, failedAtNanos, terms)) {
             notes.keySet().removeIf(endpoint -> !members.contains(endpoint) && !known.contains(endpoint));
         }
     }
@@ -264,16 +261,6 @@ public final class Endpoints {
         Long failedAt = failedAtNanos.get(endpoint);
         return known.contains(endpoint)
                 || (learns && (failedAt == null || nanoTime.getAsLong() - failedAt > AVOID_NANOS));
-    }
-
-    /** Records that a server at the endpoint has rejected the proxy-safe form of a request. */
-    public void markOlderRelease(Endpoint endpoint) {
-        olderReleaseAtNanos.put(endpoint, nanoTime.getAsLong());
-    }
-
-    public boolean isOlderRelease(Endpoint endpoint) {
-        Long markedAt = olderReleaseAtNanos.get(endpoint);
-        return markedAt != null && nanoTime.getAsLong() - markedAt < OLDER_RELEASE_NANOS;
     }
 
     public void recordTerm(Endpoint endpoint, long term) {
@@ -355,6 +342,17 @@ public final class Endpoints {
         return !chosen.equals(leader())
                 && hasSeveral()
                 && nanosSinceResponse(chosen, nanoTime.getAsLong()) > ALIVE_NANOS_MAX;
+    }
+
+    /** Records the status in a report, if it has one. */
+    void record(Cluster of, Endpoint server, ServerReport report) {
+        ServerStatus status = report.status();
+        if (status != null) {
+            of.features().record(server, report);
+            recordResponse(server);
+            recordRevision(status.revision());
+            recordTerm(server, status.term());
+        }
     }
 
     void recordResponse(Endpoint endpoint) {

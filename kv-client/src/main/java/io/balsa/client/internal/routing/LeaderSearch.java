@@ -3,25 +3,22 @@ package io.balsa.client.internal.routing;
 import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
-import io.balsa.client.internal.protocol.Problem;
-import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.client.internal.protocol.StatusResponses;
+import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +31,6 @@ public final class LeaderSearch {
     private static final Duration POLL_DELAY_MIN = Duration.ofMillis(25);
 
     private static final int POLL_DELAY_DIVISOR = 8;
-    /**
-     * The timeout after which a status request is sent again. A server that was paused may have lost the connection,
-     * and would then never respond to the first request.
-     */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     /** The connect timeout for an advertised address, which may be on an unreachable network. */
     private static final Duration UNVERIFIED_CONNECT_MAX = Duration.ofMillis(250);
@@ -49,15 +41,16 @@ public final class LeaderSearch {
      */
     private static final long RESTART_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** Longer than any preset's heartbeat interval, and shorter than {@link #REQUEST_TIMEOUT}. */
+    /** Longer than any preset's heartbeat interval, and shorter than {@link SlowQueries#TIMEOUT}. */
     private static final long LEADER_CONTACT_MILLIS_MAX = 700;
 
     private static final String NO_CONNECTION = "connection timed out";
-    private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
 
     private final Endpoints endpoints;
     private final HttpTransport transport;
+    private final HttpTransport anonymous;
     private final Scheduler timer;
+    private final SlowQueries slowQueries;
 
     /**
      * The servers with a query in flight, and the round that gets the response. A later round takes the query over, so a
@@ -77,10 +70,13 @@ public final class LeaderSearch {
      */
     public record Found(@Nullable Endpoint server, boolean leads, boolean forwards, boolean isTransfer, long term) {}
 
-    public LeaderSearch(Endpoints endpoints, HttpTransport transport, Scheduler timer) {
+    /** Creates a search. {@code anonymous} is {@code transport} without the token, or the same if there is none. */
+    public LeaderSearch(Endpoints endpoints, HttpTransport transport, HttpTransport anonymous, Scheduler timer) {
         this.endpoints = endpoints;
         this.transport = transport;
+        this.anonymous = anonymous;
         this.timer = timer;
+        this.slowQueries = new SlowQueries(timer);
     }
 
     /**
@@ -88,20 +84,21 @@ public final class LeaderSearch {
      * responded or failed. A silent server has failed if a follower still hears from the leader, because then no
      * election is to be expected.
      */
-    public CompletableFuture<Found> find() {
+    public void find(Consumer<Found> waiter) {
         Round begun;
         synchronized (this) {
             if (round != null && timer.nanoTime() - round.begunAtNanos < RESTART_NANOS) {
-                return round.found;
+                round.waiters.add(waiter);
+                return;
             }
             if (round != null) {
                 queried.clear();
             }
-            begun = new Round(round == null ? new CompletableFuture<>() : round.found);
+            begun = new Round(round == null ? new ArrayList<>() : round.waiters);
+            begun.waiters.add(waiter);
             round = begun;
         }
         begun.begin(endpoints.all());
-        return begun.found;
     }
 
     /**
@@ -128,24 +125,27 @@ public final class LeaderSearch {
         return round == candidate;
     }
 
-    private synchronized void ended(Round finished) {
-        if (round != null && round.found == finished.found) {
+    /** Ends the round's search, unless it has already ended, and calls its waiters in order of arrival. */
+    @SuppressWarnings("ReferenceEquality") // The list identifies the search.
+    private void end(Round finished, Found found) {
+        synchronized (this) {
+            if (round == null || round.waiters != finished.waiters) {
+                return;
+            }
             round = null;
         }
-    }
-
-    static @Nullable ServerStatus status(HttpTransport.@Nullable Reply reply) {
-        try {
-            return reply != null && reply.status() == 200 ? StatusResponses.server(reply) : null;
-        } catch (IOException notAStatus) {
-            return null;
-        }
+        finished.waiters.forEach(waiter -> waiter.accept(found));
     }
 
     private final class Round {
         private static final String NO_RESPONSE = "no response yet";
 
-        private final CompletableFuture<Found> found;
+        /** Guarded by the search. */
+        private final List<Consumer<Found>> waiters;
+
+        /** The advertised addresses that get no token until they have reported this cluster ID. */
+        private final Map<Endpoint, String> unverified = new ConcurrentHashMap<>();
+
         private final long begunAtNanos = timer.nanoTime();
 
         // Guarded by this.
@@ -155,10 +155,10 @@ public final class LeaderSearch {
         private @Nullable Endpoint forwarder;
 
         /**
-         * Creates a round of status queries. A restarted search passes on its {@code found} future, which has waiters.
+         * Creates a round of status queries. A restarted search passes on its waiters.
          */
-        Round(CompletableFuture<Found> found) {
-            this.found = found;
+        Round(List<Consumer<Found>> waiters) {
+            this.waiters = waiters;
         }
 
         void begin(List<Endpoint> servers) {
@@ -177,13 +177,15 @@ public final class LeaderSearch {
                 return;
             }
             Cluster cluster = endpoints.cluster();
-            HttpTransport.Exchange request =
-                    transport.open(server, Operation.getRequest(STATUS).expecting(cluster));
-            AtomicBoolean late = new AtomicBoolean();
-            Runnable disarm = timer.arm(REQUEST_TIMEOUT, () -> {
-                if (!request.abortUnsent(NO_CONNECTION)) {
-                    late.set(true);
-                    request.abort();
+            String unverifiedId = unverified.get(server);
+            HttpTransport.Exchange request = unverifiedId == null
+                    ? transport.open(server, ServerReport.STATUS.expecting(cluster))
+                    : anonymous.open(server, ServerReport.VERSION.expecting(cluster));
+            AtomicBoolean isOpen = new AtomicBoolean(true);
+            Runnable disarm = timer.arm(SlowQueries.TIMEOUT, () -> {
+                if (!request.abortUnsent(NO_CONNECTION) && isOpen.getAndSet(false)) {
+                    slowQueries.timedOut(server, request);
+                    takeQuery(server).onTimeout(server);
                 }
             });
             if (!endpoints.all().contains(server)) {
@@ -191,59 +193,82 @@ public final class LeaderSearch {
             }
             var unused = request.reply().whenComplete((reply, failure) -> {
                 disarm.run();
-                if (reply != null && reply.status() == 200) {
-                    cluster.sessions().recordStatus(reply);
+                boolean isInTime = isOpen.getAndSet(false);
+                if (!isInTime && reply == null) {
+                    return;
                 }
-                Round waiting = Objects.requireNonNullElse(queried.remove(server), this);
-                if (late.get() && !waiting.hasForwarder()) {
+                Round waiting = isInTime ? takeQuery(server) : this;
+                ServerReport report = ServerReport.of(reply);
+                if (unverifiedId == null) {
+                    endpoints.record(cluster, server, report);
+                    waiting.onResponse(
+                            server,
+                            report,
+                            reply != null,
+                            reply == null
+                                    ? reason(failure)
+                                    : report.status() == null ? Outcome.text(reply) : "not the leader");
+                } else if (report.isOfCluster(unverifiedId)) {
+                    waiting.unverified.remove(server);
                     waiting.query(server);
                 } else {
-                    waiting.onResponse(server, reply, failure);
+                    waiting.onFailure(server, reply != null ? "not a server of this cluster" : reason(failure));
                 }
             });
             request.start();
         }
 
-        private void onResponse(Endpoint server, HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
-            ServerStatus status = status(reply);
-            if (status != null) {
-                endpoints.recordResponse(server);
-                endpoints.recordRevision(status.revision());
-                endpoints.recordTerm(server, status.term());
-            } else if (reply == null) {
+        /** Ends the server's query, and returns the round that waits for it. */
+        private Round takeQuery(Endpoint server) {
+            return Objects.requireNonNullElse(queried.remove(server), this);
+        }
+
+        private void onTimeout(Endpoint server) {
+            if (hasForwarder()) {
+                onFailure(server, NO_RESPONSE);
+            } else {
+                query(server);
+            }
+        }
+
+        private void onFailure(Endpoint server, String error) {
+            onResponse(server, ServerReport.of(null), false, error);
+        }
+
+        private void onResponse(Endpoint server, ServerReport report, boolean isReachable, String description) {
+            ServerStatus status = report.status();
+            if (!isReachable) {
                 endpoints.unresponsive(server);
             }
             // If this client may not read the status, it cannot ask who the leader is. The write then goes to this
             // server, which redirects it if it is not the leader.
-            boolean isDenied =
-                    reply != null && Problem.isDenial(Problem.read(reply.body()).code());
+            boolean isDenied = report.isDenied();
             boolean leads = status != null && status.role().equals("leader") && !endpoints.isOutdated(status.term());
-            boolean forwards = reply != null && status != null && followsLiveLeader(status, reply);
-            Endpoint named =
-                    status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
+            boolean forwards = status != null && followsLiveLeader(status, report);
+            Endpoint named = report.leader();
             boolean shouldQueryNamed = named != null && endpoints.isWorthTrying(named);
             long term = status == null ? -1 : status.term();
-            boolean isTransfer = leads && reply != null && StatusResponses.number(reply, "transferTerm") == term;
+            boolean isTransfer = leads && report.transferTerm() == term;
             boolean isNew;
             Found result;
             synchronized (this) {
                 pending.remove(server);
                 alive = status == null && !isDenied ? alive : server;
                 forwarder = forwards ? server : server.equals(forwarder) ? null : forwarder;
-                responses.put(
-                        server,
-                        status != null ? "not the leader" : reply != null ? Outcome.text(reply) : reason(failure));
+                responses.put(server, description);
                 isNew = shouldQueryNamed && responses.putIfAbsent(named, NO_RESPONSE) == null && pending.add(named);
                 result = leads
                         ? new Found(server, true, false, isTransfer, term)
                         : pending.isEmpty() || isDenied ? withoutLeader(term) : null;
             }
             if (result != null) {
-                ended(this);
-                found.complete(result);
+                end(this, result);
                 return;
             }
             if (isNew && named != null) {
+                if (!transport.equals(anonymous) && !endpoints.all().contains(named)) {
+                    unverified.put(named, report.clusterId());
+                }
                 query(named);
             }
             if (status != null) {
@@ -256,11 +281,11 @@ public final class LeaderSearch {
             }
         }
 
-        private boolean followsLiveLeader(ServerStatus status, HttpTransport.Reply reply) {
+        private boolean followsLiveLeader(ServerStatus status, ServerReport report) {
             return status.role().equals("follower")
                     && status.leader() != null
                     && !endpoints.isOutdated(status.term())
-                    && StatusResponses.number(reply, "leaderContactMillis") <= LEADER_CONTACT_MILLIS_MAX;
+                    && report.leaderContactMillis() <= LEADER_CONTACT_MILLIS_MAX;
         }
 
         private synchronized boolean hasForwarder() {
@@ -276,7 +301,7 @@ public final class LeaderSearch {
         }
     }
 
-    private static String reason(@Nullable Throwable failure) {
+    static String reason(@Nullable Throwable failure) {
         return OneLine.of(String.valueOf(failure == null ? null : failure.getMessage()));
     }
 }

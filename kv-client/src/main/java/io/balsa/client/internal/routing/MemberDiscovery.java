@@ -1,23 +1,18 @@
 package io.balsa.client.internal.routing;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.protocol.Problem;
-import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.Scheduler;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps {@link Endpoints} up to date with the cluster's members, in the background. An advertised address is added only
@@ -105,17 +100,22 @@ public final class MemberDiscovery {
         }
         tried.add(server);
         queriedAtNanos = timer.nanoTime();
-        get(authenticated, server, "/v1/status", view -> {
-            view.members.forEach(member -> probe(member, view.clusterId));
-            if (view.isDenied) {
+        get(authenticated, server, ServerReport.STATUS, report -> {
+            Set<Endpoint> members = new HashSet<>(Objects.requireNonNullElse(report.members(), Set.of()));
+            Endpoint leader = report.leader();
+            if (leader != null) {
+                members.add(leader); // Older servers name no other member.
+            }
+            members.forEach(member -> probe(member, report.clusterId()));
+            if (report.isDenied()) {
                 // Back off, because each denied request adds an entry to the server's audit log.
                 notBeforeNanos = timer.nanoTime() + PAUSE_NANOS_MAX;
-            } else if (!view.hasLeader) {
+            } else if (report.status() == null || report.status().leader() == null) {
                 queryNext(tried);
                 return;
-            } else if (view.listsMembers) {
-                endpoints.retain(view.members);
-                probes.keySet().retainAll(view.members);
+            } else if (report.members() != null) {
+                endpoints.retain(members);
+                probes.keySet().retainAll(members);
             }
             refreshing.set(false);
         });
@@ -130,8 +130,8 @@ public final class MemberDiscovery {
                 (key, last) -> new Probe(
                         timer.nanoTime(),
                         last == null ? PAUSE_NANOS_MIN : Math.min(PAUSE_NANOS_MAX, 2 * last.pauseNanos())));
-        get(anonymous, member, "/version", view -> {
-            if (!clusterId.isEmpty() && view.clusterId.equals(clusterId)) {
+        get(anonymous, member, ServerReport.VERSION, report -> {
+            if (report.isOfCluster(clusterId)) {
                 probes.remove(member);
                 endpoints.recordResponse(member);
                 endpoints.add(member);
@@ -141,63 +141,17 @@ public final class MemberDiscovery {
         });
     }
 
-    private void get(HttpTransport transport, Endpoint server, String path, Consumer<View> then) {
+    private void get(
+            HttpTransport transport, Endpoint server, HttpTransport.Request request, Consumer<ServerReport> then) {
         Cluster cluster = endpoints.cluster();
-        HttpTransport.Exchange exchange = transport.open(
-                server, Operation.getRequest(RequestTarget.path(path)).expecting(cluster));
+        HttpTransport.Exchange exchange = transport.open(server, request.expecting(cluster));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();
-            if (reply != null && reply.writeSince() >= 0) {
-                cluster.sessions().recordStatus(reply);
-            }
-            then.accept(View.of(reply));
+            ServerReport report = ServerReport.of(reply);
+            cluster.features().record(server, report);
+            then.accept(report);
         });
         exchange.start();
-    }
-
-    /** One server's view of the cluster's members and leader; empty if the server did not respond. */
-    private static final class View {
-        final Set<Endpoint> members = new HashSet<>();
-        String clusterId = "";
-        boolean hasLeader;
-        /** Whether the response lists all members. Older servers name only the leader. */
-        boolean listsMembers;
-
-        boolean isDenied;
-
-        static View of(HttpTransport.@Nullable Reply reply) {
-            View view = new View();
-            try {
-                if (reply != null && reply.status() == 200) {
-                    Responses.object(reply, view::read);
-                } else if (reply != null) {
-                    view.isDenied = Problem.isDenial(Problem.read(reply.body()).code());
-                }
-                return view;
-            } catch (IOException malformed) {
-                return new View();
-            }
-        }
-
-        private void read(String name, JsonParser json) throws IOException {
-            switch (name) {
-                case "clusterId" -> clusterId = json.getValueAsString("");
-                case "leader" -> hasLeader = json.getValueAsString() != null;
-                case "leaderUrl" -> add(json.getValueAsString(""));
-                case "memberUrls" -> {
-                    listsMembers = true;
-                    Responses.array(json, JsonParser::getText).forEach(this::add);
-                }
-                default -> json.skipChildren();
-            }
-        }
-
-        private void add(String url) {
-            Endpoint member = Endpoint.ofLocation(url);
-            if (member != null) {
-                members.add(member);
-            }
-        }
     }
 }

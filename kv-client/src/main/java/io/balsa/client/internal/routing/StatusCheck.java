@@ -1,0 +1,236 @@
+package io.balsa.client.internal.routing;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.ServerReport;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a server's status for the writes that need one, and then releases them in order of arrival. They wait only
+ * briefly, because the status may be slow or unavailable where a write would succeed. Thread-safe.
+ *
+ * <p>If the query fails, a harmless request to the write's own path shows why. If that fails too, the servers are
+ * unavailable. If Balsa responds to it and the status is then denied again, a gateway hides the status.
+ */
+public final class StatusCheck {
+    /** Leaves time to repeat a query that a load balancer has sent to a hung server. */
+    private static final Duration WAIT_MAX = Duration.ofMillis(1_500);
+
+    /** A round that has not ended this long after it was due is assumed to have died of an internal error. */
+    private static final long STALLED_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** A write that waits for the status. */
+    public interface Waiter {
+        /** Continues the write. {@code error} is null unless the endpoint cannot serve it now. */
+        void resume(@Nullable String error);
+    }
+
+    private final Endpoints endpoints;
+    private final HttpTransport transport;
+    private final Scheduler timer;
+    private final Executor together;
+    private final SlowQueries slowQueries;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    /** Changed under the lock. */
+    private final Map<Endpoint, Round> rounds = new ConcurrentHashMap<>();
+
+    /** Creates a check. {@code together} runs a task on the calling thread, and batches the writes that it starts. */
+    public StatusCheck(Endpoints endpoints, HttpTransport transport, Scheduler timer, Executor together) {
+        this.endpoints = endpoints;
+        this.transport = transport;
+        this.timer = timer;
+        this.together = together;
+        this.slowQueries = new SlowQueries(timer);
+    }
+
+    /** Returns whether writes are waiting for this server, which a new one should not overtake. */
+    public boolean hasWaiters(Endpoint server) {
+        return !rounds.isEmpty() && rounds.containsKey(server);
+    }
+
+    /** Starts or joins a check, which takes at most a quarter of {@code deadline}. */
+    public void await(Endpoint server, Operation<?> write, Duration deadline, Waiter waiter) {
+        Duration wait = TimeLimit.min(Duration.ofNanos(deadline.toNanos() / 4), WAIT_MAX);
+        Round begun;
+        synchronized (this) {
+            Round running = rounds.get(server);
+            if (running != null && timer.nanoTime() - running.dueNanos < STALLED_NANOS) {
+                running.add(waiter, wait);
+                return;
+            }
+            begun = new Round(server, write);
+            begun.add(waiter, wait);
+            rounds.put(server, begun);
+        }
+        begun.query(false);
+        // The chosen server may hang, and any other can offer sessions.
+        for (Endpoint other : endpoints.all()) {
+            if (!other.equals(server)) {
+                begun.send(other, ServerReport.STATUS, (reply, failure) -> begun.accept(other, reply));
+            }
+        }
+    }
+
+    private final class Round {
+        private final Endpoint server;
+        private final Operation<?> write;
+        private final Cluster cluster = endpoints.cluster();
+        private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+        // Guarded by the check.
+        private final Queue<Waiter> waiters = new ArrayDeque<>();
+        private long dueNanos;
+        private @Nullable Runnable disarm;
+
+        Round(Endpoint server, Operation<?> write) {
+            this.server = server;
+            this.write = write;
+        }
+
+        void add(Waiter waiter, Duration wait) {
+            waiters.add(waiter);
+            long due = timer.nanoTime() + wait.toNanos();
+            if (disarm == null || due - dueNanos < 0) {
+                cancelTimer();
+                dueNanos = due;
+                disarm = timer.arm(wait, () -> end(null));
+            }
+        }
+
+        private void cancelTimer() {
+            if (disarm != null) {
+                disarm.run();
+            }
+        }
+
+        void query(boolean reachesBalsa) {
+            send(server, ServerReport.STATUS, (reply, failure) -> {
+                accept(server, reply);
+                if (hasEnded.get()) {
+                    return;
+                }
+                if (reachesBalsa) {
+                    if (reply != null && isDenial(reply) && cluster.features().markStatusHidden()) {
+                        warnOnce(reply);
+                    }
+                    end(null);
+                } else if (affectsWritesToo(reply, failure)) {
+                    end(null);
+                } else {
+                    probe();
+                }
+            });
+        }
+
+        /** Ends the round if the response is a status. */
+        void accept(Endpoint from, HttpTransport.@Nullable Reply reply) {
+            ServerReport report = ServerReport.of(reply);
+            if (report.status() != null) {
+                endpoints.record(cluster, from, report);
+                end(null);
+            }
+        }
+
+        /** Sends a GET with an unknown parameter, which Balsa rejects without reading anything. */
+        private void probe() {
+            String path = write.request().get().target().replaceFirst("\\?.*", "");
+            send(server, Operation.getRequest(RequestTarget.path(path).flag("probe", true)), (reply, failure) -> {
+                if (reply == null) {
+                    end(LeaderSearch.reason(failure));
+                } else if (Outcome.of(reply) instanceof Outcome.Unknown unknown) {
+                    end(unknown.text());
+                } else if (isDenial(reply)) {
+                    end(null);
+                } else {
+                    query(true);
+                }
+            });
+        }
+
+        void send(Endpoint to, HttpTransport.Request request, Listener then) {
+            if (hasEnded.get()) {
+                return;
+            }
+            HttpTransport.Exchange exchange = transport.open(to, request.expecting(cluster));
+            AtomicBoolean isLate = new AtomicBoolean();
+            Runnable cancel = timer.arm(SlowQueries.TIMEOUT, () -> {
+                isLate.set(true);
+                slowQueries.timedOut(to, exchange);
+                send(to, request, then);
+            });
+            var unused = exchange.reply().whenComplete((reply, failure) -> {
+                cancel.run();
+                if (reply != null || !isLate.get()) {
+                    then.accept(reply, failure);
+                }
+            });
+            exchange.start();
+        }
+
+        private void end(@Nullable String error) {
+            if (!hasEnded.getAndSet(true)) {
+                together.execute(() -> {
+                    for (Waiter next = nextWaiter(error); next != null; next = nextWaiter(error)) {
+                        next.resume(error);
+                    }
+                });
+            }
+        }
+
+        /** After an error, a write may return, and then needs a new round. Otherwise new writes queue until the end. */
+        private @Nullable Waiter nextWaiter(@Nullable String error) {
+            synchronized (StatusCheck.this) {
+                if (waiters.isEmpty() || error != null) {
+                    rounds.remove(server, this);
+                }
+                cancelTimer();
+                return waiters.poll();
+            }
+        }
+
+        private void warnOnce(HttpTransport.Reply denial) {
+            if (!hasWarned.getAndSet(true)) {
+                Logger.getLogger(BalsaClient.class.getName())
+                        .warning(
+                                server + " hides GET /v1/status (HTTP " + denial.status()
+                                        + "), so this client writes without sessions until a response offers them; a failover can leave such writes with an unknown outcome");
+            }
+        }
+    }
+
+    private interface Listener {
+        void accept(HttpTransport.@Nullable Reply reply, @Nullable Throwable failure);
+    }
+
+    /** Returns whether a write would fail like this query, without effect. Its own attempt then reports the cause. */
+    private static boolean affectsWritesToo(HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
+        if (reply != null) {
+            return Outcome.of(reply).isOwnRejection() && !isDenial(reply);
+        }
+        TransportException failed = TransportException.of(failure);
+        return !failed.maybeSent() || failed.isPermanent();
+    }
+
+    /** Returns whether something has responded in place of the requested route, without reporting an outage or limit. */
+    private static boolean isDenial(HttpTransport.Reply reply) {
+        Outcome outcome = Outcome.of(reply);
+        return outcome instanceof Outcome.Refused refused
+                ? refused.problem().code().equals("not_found")
+                : !(outcome instanceof Outcome.Unknown) && !outcome.isOwnRejection();
+    }
+}

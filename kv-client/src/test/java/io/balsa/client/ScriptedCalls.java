@@ -1,0 +1,187 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.TimerThread;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** A client's call path on one thread. The test advances its clock, and responds to each request that it sends. */
+final class ScriptedCalls implements AutoCloseable {
+    static final Duration DEADLINE = Duration.ofSeconds(4);
+    static final String FIRST = "http://first:1";
+    static final String SECOND = "http://second:1";
+
+    final ManualClock clock = new ManualClock();
+    final Endpoints endpoints;
+    final Calls calls;
+    private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
+
+    ScriptedCalls(boolean usesSessions, String... urls) {
+        endpoints = new Endpoints(Arrays.stream(urls).map(Endpoint::parse).toList(), false, true, clock::nanoTime);
+        CallOptions defaults =
+                new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, usesSessions);
+        calls = new Calls(
+                endpoints,
+                new Transport(),
+                TokenSource.NONE,
+                defaults,
+                10_000,
+                true,
+                Observers.NONE,
+                new Callbacks(Runnable::run),
+                new TimerThread(),
+                clock);
+    }
+
+    /** Returns a client of one server, perhaps a proxy, after its first write. Sessions have the log index 7. */
+    static ScriptedCalls warm(boolean usesSessions) {
+        ScriptedCalls client = new ScriptedCalls(usesSessions, FIRST);
+        var put = client.put("warm");
+        if (usesSessions) {
+            client.next("/v1/status").respond(FakeServer.Response.status(7, SECOND));
+        }
+        client.next("/v1/kv/warm").respond(FakeServer.Response.written(1));
+        assertThat(put).isCompleted();
+        return client;
+    }
+
+    CompletableFuture<PutResult> put(String key, CallOption... options) {
+        return calls.startBlocking(
+                KeyCalls.put("put", Key.of(key), new byte[1], Precondition.NONE, calls.options(options)));
+    }
+
+    CompletableFuture<Optional<KeyValue>> get(String key) {
+        return calls.startBlocking(KeyCalls.get(Key.of(key), calls.options()));
+    }
+
+    void advanceMillis(long millis) {
+        for (long passed = 0; passed < millis; passed += 10) {
+            clock.advance(Duration.ofMillis(10));
+        }
+    }
+
+    /** Returns the oldest request that the test has not seen, whose target must start with {@code target}. */
+    Sent next(String target) {
+        Sent sent = Objects.requireNonNull(unseen.poll(), "no request was sent");
+        assertThat(sent.target).startsWith(target);
+        return sent;
+    }
+
+    /** Returns all requests that the test has not seen. */
+    List<Sent> rest() {
+        List<Sent> rest = List.copyOf(unseen);
+        unseen.clear();
+        return rest;
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+    }
+
+    final class Sent implements HttpTransport.Exchange {
+        final Endpoint endpoint;
+        final HttpTransport.Request request;
+        private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
+        String target = "";
+        String body = "";
+        HttpTransport.Transfer transfer = HttpTransport.Transfer.SMALL;
+
+        Sent(Endpoint endpoint, HttpTransport.Request request) {
+            this.endpoint = endpoint;
+            this.request = request;
+        }
+
+        /** Returns the write ID's sequence number and log index as {@code 1@7}, or {@code none}. */
+        String id() {
+            return target.contains("writeId")
+                    ? target.replaceFirst(".*writeId=.{32}0{15}(.)0{15}(.)", "$1@$2")
+                    : "none";
+        }
+
+        void respond(FakeServer.Response response) {
+            if (response.status() == 0) {
+                reply.completeExceptionally(new TransportException("the connection was closed", true, null));
+                return;
+            }
+            long since = Long.parseLong(response.headers().getOrDefault("Kv-Write-Since", "-1"));
+            reply.complete(new HttpTransport.Reply(
+                    response.status(),
+                    "",
+                    "",
+                    -1,
+                    since,
+                    "",
+                    "",
+                    response.body().getBytes(StandardCharsets.UTF_8),
+                    false));
+        }
+
+        @Override
+        public void start() {
+            target = request.finalTarget();
+            body = new String(request.body().get(), StandardCharsets.ISO_8859_1);
+            unseen.add(this);
+        }
+
+        @Override
+        public CompletableFuture<HttpTransport.Reply> reply() {
+            return reply;
+        }
+
+        @Override
+        public boolean maybeSent() {
+            return !target.isEmpty();
+        }
+
+        @Override
+        public void abort() {
+            respond(FakeServer.Response.drop());
+        }
+
+        @Override
+        public boolean abortUnsent(String why) {
+            return false;
+        }
+
+        @Override
+        public HttpTransport.Transfer transfer() {
+            return transfer;
+        }
+
+        @Override
+        public String toString() {
+            return target;
+        }
+    }
+
+    private final class Transport implements HttpTransport {
+        @Override
+        public Exchange open(Endpoint endpoint, Request request) {
+            return new Sent(endpoint, request);
+        }
+
+        @Override
+        public Stream stream(Endpoint endpoint, Request request) {
+            throw new AssertionError("no call opens a stream");
+        }
+
+        @Override
+        public void close() {}
+    }
+}
