@@ -18,13 +18,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks every sequence of up to four attempts against a {@link ModelCluster}. The deadline may pass after each. */
 final class WriteFateTest {
-    private static final int ATTEMPTS_MAX = 4;
     private static final Endpoint PROXY = Endpoint.parse("http://proxy:1");
 
     enum Write {
@@ -38,13 +38,20 @@ final class WriteFateTest {
 
     @ParameterizedTest
     @EnumSource
-    void neverAppliedTwiceAndNeverFalselyNotApplied(Write write) {
-        assertThat(explore(write, new ArrayList<>()))
+    void neverAppliedTwiceAndNeverFalselyNotAppliedInTwoAttempts(Write write) {
+        assertThat(explore(write, new ArrayList<>(), 2)).as("sequences").isGreaterThan(100);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("extended")
+    void neverAppliedTwiceAndNeverFalselyNotAppliedInFourAttempts(Write write) {
+        assertThat(explore(write, new ArrayList<>(), 4))
                 .as("sequences")
                 .isGreaterThan(write == Write.PLAIN ? 1_000 : 50_000);
     }
 
-    private static int explore(Write write, List<Event> events) {
+    private static int explore(Write write, List<Event> events, int attemptsMax) {
         Run run = new Run(write, events);
         boolean isNotApplied = !run.fate.maybeApplied();
         run.undelivered.forEach(request -> run.cluster.deliver(request, true));
@@ -53,10 +60,10 @@ final class WriteFateTest {
             throw new AssertionError(events + ": applied " + applications + " times, and " + run.result());
         }
         int sequences = 1;
-        if (run.end == null && events.size() < ATTEMPTS_MAX) {
+        if (run.end == null && events.size() < attemptsMax) {
             for (Event next : Event.values()) {
                 events.add(next);
-                sequences += explore(write, events);
+                sequences += explore(write, events, attemptsMax);
                 events.remove(events.size() - 1);
             }
         }
