@@ -3,6 +3,7 @@ package io.balsa.clientsim;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.ClientInternals;
 import io.balsa.process.Ports;
+import io.balsa.testkit.ErrorPage;
 import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Everything between the clients and the servers: addresses, a host name, proxies and their faults. Thread-safe. */
 final class Network implements AutoCloseable {
@@ -49,6 +51,14 @@ final class Network implements AutoCloseable {
         LATE_COPY
     }
 
+    /** What a gateway can do to every status query. */
+    enum StatusFault {
+        HIDDEN,
+        UNAVAILABLE,
+        LOST,
+        LATE
+    }
+
     /** Is told of each response that is passed to a client. */
     interface Tap {
         void responded(HttpProxy.Request request, LocalNode server);
@@ -63,6 +73,13 @@ final class Network implements AutoCloseable {
     /** Whether the clients use write sessions, so that any key write or transaction may be repeated. */
     volatile boolean hasSessions;
 
+    /** Replaces a third of the responses to POST requests, after the server has handled them. */
+    volatile @Nullable ErrorPage errorPage;
+
+    /** Delays the response to each successful POST, because a real disk does not follow the simulated clock. */
+    volatile long flushMillis;
+
+    volatile @Nullable StatusFault statusFault;
     volatile long latencyMillis;
     volatile Tap tap = (request, server) -> {};
 
@@ -123,9 +140,13 @@ final class Network implements AutoCloseable {
 
     /** Resolves the name like the JVM, which caches each spelling. */
     private InetAddress[] resolve(String spelling) throws UnknownHostException {
-        boolean isStale = spelling.equals(HOST) && time.millis() < cachedUntilMillis;
+        boolean isStale = spelling.equals(HOST) && hasStaleName();
         int first = 2 + 3 * (isStale ? 1 - addressSet : addressSet);
         return new InetAddress[] {loopback(first), loopback(first + 1), loopback(first + 2)};
+    }
+
+    boolean hasStaleName() {
+        return time.millis() < cachedUntilMillis;
     }
 
     /** Puts these servers behind the endpoints, and breaks all connections. */
@@ -159,7 +180,13 @@ final class Network implements AutoCloseable {
                 if (among.isEmpty()) {
                     throw new IOException("no server");
                 }
-                pass(request, client, among.get(index % among.size()));
+                LocalNode server = among.get(index % among.size());
+                StatusFault drawn = request.path().equals("/v1/status") ? statusFault : null;
+                if (drawn == null) {
+                    pass(request, client, server);
+                } else {
+                    hinderStatus(drawn, request, client, server);
+                }
             } catch (IOException failed) {
                 if (route != Route.GATEWAY || isStream(request)) {
                     throw failed;
@@ -167,6 +194,19 @@ final class Network implements AutoCloseable {
                 client.reject(502);
             }
         };
+    }
+
+    private void hinderStatus(StatusFault drawn, HttpProxy.Request request, HttpProxy.Link client, LocalNode server)
+            throws IOException, InterruptedException {
+        switch (drawn) {
+            case HIDDEN -> client.reject(404);
+            case UNAVAILABLE -> client.reject(503);
+            case LOST -> throw new IOException("lost");
+            case LATE -> {
+                withhold(request, client, server, 3_000);
+                pass(request, client, server);
+            }
+        }
     }
 
     private void pass(HttpProxy.Request request, HttpProxy.Link client, LocalNode server)
@@ -187,6 +227,14 @@ final class Network implements AutoCloseable {
         try (HttpProxy.Response response = client.send(server.httpPort, request)) {
             if (drawn == Fault.LOST_RESPONSE) {
                 throw new IOException("lost");
+            }
+            if (request.method().equals("POST")) {
+                ErrorPage page = errorPage;
+                if (page != null && random.nextInt(3) == 0) {
+                    page.send(client, server.httpPort, request);
+                    return;
+                }
+                withhold(request, client, server, response.status() / 100 == 2 ? flushMillis : 0);
             }
             withhold(request, client, server, drawn == Fault.LATE_RESPONSE ? random.nextInt(6_000) : 0);
             if (client.isOpen()) {

@@ -12,6 +12,8 @@ enum Property {
     SHORT_OUTAGE_LOSES_NO_LOCK,
     /** With write sessions, a killed server or a transfer fails no key call. */
     FAILOVER_FAILS_NO_CALL,
+    /** A slow link, a slow flush or an unavailable status fails no key call whose deadline allows for it. */
+    HINDRANCE_FAILS_NO_CALL,
     /** A listener's copy equals its cache, and both equal the store. */
     COPIES_AGREE,
     BOUNDED_THREADS,

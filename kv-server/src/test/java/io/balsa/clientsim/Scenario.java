@@ -45,17 +45,22 @@ final class Scenario {
         Network.Route route = List.of(Network.Route.values()).get(Math.floorMod(seed, OS.LINUX.isCurrentOs() ? 4 : 3));
         try (World world = new World(seed, route, clusters);
                 Events events = new Events(world, clusters, random)) {
-            new Scenario(world, events, random).play();
+            new Scenario(world, events, random).play(new Random(new SplittableRandom(~seed).nextLong()));
             return world.hasFailed() ? Optional.of("seed " + seed + " failed:\n" + world.steps()) : Optional.empty();
         }
     }
 
-    private void play() throws Exception {
+    /** The hindrance has a separate generator, so a new kind of it does not change the events of recorded seeds. */
+    private void play(Random forHindrance) throws Exception {
+        int hinderedRound = 1 + forHindrance.nextInt(EVENTS);
         openClients();
         List<Future<?>> applications = forEachPair(this::workDuringFaults);
         for (int i = 1; i <= EVENTS && !world.hasFailed(); i++) {
             world.round = i;
-            runEvent();
+            runEvent(events::runNext);
+            if (i == hinderedRound) {
+                runEvent(new Hindrances(world, forHindrance)::runNext);
+            }
         }
         hasFaults = false;
         world.log("the faults have ended");
@@ -114,10 +119,10 @@ final class Scenario {
         }
     }
 
-    private void runEvent() throws Exception {
+    private void runEvent(World.Task event) throws Exception {
         long begin = world.time.millis();
         world.network.requests.set(0);
-        events.runNext();
+        event.run();
         int connections = world.network.connections();
         world.check(connections <= CONNECTIONS_MAX, Property.BOUNDED_CONNECTIONS, connections);
         world.time.run(1_500);

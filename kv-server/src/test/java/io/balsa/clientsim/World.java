@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** What the events and workloads of one seed share: the clients, their network, and the record of what happened. */
 final class World implements AutoCloseable {
@@ -24,6 +25,10 @@ final class World implements AutoCloseable {
     static final Duration TTL = Duration.ofMinutes(3);
 
     final List<BalsaClient> clients = new ArrayList<>();
+
+    /** Temporary clients, which run no workload. */
+    final List<BalsaClient> visitors = new ArrayList<>();
+
     final SimulatedTime time = new SimulatedTime(this::isBusy);
     final Network network;
     final String prefix;
@@ -49,7 +54,10 @@ final class World implements AutoCloseable {
     }
 
     private boolean isBusy() {
-        return clients.stream().mapToInt(ClientInternals::requestsInFlight).sum() > network.withheld();
+        return Stream.concat(clients.stream(), visitors.stream())
+                        .mapToInt(ClientInternals::requestsInFlight)
+                        .sum()
+                > network.withheld();
     }
 
     Future<?> start(Task task) {
