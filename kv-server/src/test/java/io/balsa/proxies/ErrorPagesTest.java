@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.client.Counter;
 import io.balsa.client.UnknownOutcomeException;
 import io.balsa.proxies.ProxyProcess.Setup;
 import io.balsa.testkit.HttpProxy;
@@ -32,7 +31,8 @@ final class ErrorPagesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void writeWithASessionReturnsItsResult(Setup setup) throws Exception {
-        checkAppliedOnce(setup, true, counter -> assertThat(counter.add(1)).isEqualTo(1));
+        checkAppliedOnce(
+                setup, true, client -> assertThat(client.counter("key").add(1)).isEqualTo(1));
     }
 
     @ParameterizedTest
@@ -41,10 +41,10 @@ final class ErrorPagesTest {
         checkAppliedOnce(
                 setup,
                 false,
-                counter -> assertThatThrownBy(() -> counter.add(1)).isInstanceOf(UnknownOutcomeException.class));
+                client -> assertThatThrownBy(() -> client.put("key", "")).isInstanceOf(UnknownOutcomeException.class));
     }
 
-    private void checkAppliedOnce(Setup setup, boolean hasSessions, Consumer<Counter> increment) throws Exception {
+    private void checkAppliedOnce(Setup setup, boolean hasSessions, Consumer<BalsaClient> write) throws Exception {
         AtomicBoolean hasLostResponse = new AtomicBoolean();
         try (LocalNode server = new LocalNode(directory, "n1");
                 HttpProxy lossy = new HttpProxy((request, nginx) -> {
@@ -64,12 +64,11 @@ final class ErrorPagesTest {
                         .build()) {
             server.start(LocalNode.SOLE_VOTER);
             server.awaitReady();
-            Counter counter = client.counter("counter");
 
-            increment.accept(counter);
+            write.accept(client);
 
             assertThat(hasLostResponse).isTrue();
-            assertThat(counter.get()).isEqualTo(1);
+            assertThat(client.get("key").orElseThrow().version()).isEqualTo(1);
         }
     }
 }
