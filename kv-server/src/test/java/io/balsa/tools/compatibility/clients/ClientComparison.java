@@ -87,13 +87,11 @@ public final class ClientComparison {
                 }
             }
         }
+        servers.evictSessions(); // As in any long-lived cluster.
         print("condition", builds.stream().map(build -> build.name() + " (requests)"));
         compare(together, CONCURRENT_TRIALS);
         compare(alone, 1);
-        if (!idle.isEmpty()) {
-            servers.evictSessions();
-            compare(idle, CONCURRENT_TRIALS);
-        }
+        compare(idle, CONCURRENT_TRIALS);
     }
 
     private void compare(Map<Condition, List<Callable<Trial.Result>>> rows, int concurrency) throws Exception {

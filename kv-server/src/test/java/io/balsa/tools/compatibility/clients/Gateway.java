@@ -61,6 +61,11 @@ final class Gateway implements AutoCloseable {
         return request.path().matches("/v1/(kv|txn|batch).*");
     }
 
+    /** A client may test the batch format before it sends writes. */
+    private static boolean isEmptyBatch(HttpProxy.Request request) {
+        return request.path().equals("/v1/batch") && request.body().length() <= "{\"operations\":[]}".length();
+    }
+
     private void handle(HttpProxy.Request request, HttpProxy.Link client) throws IOException, InterruptedException {
         (isKeyRequest(request) ? keyRequests : otherRequests).incrementAndGet();
         int writes = request.method().equals("GET") ? 0 : 1;
@@ -107,6 +112,7 @@ final class Gateway implements AutoCloseable {
             };
             if (page != null
                     && isKeyRequest(request)
+                    && !isEmptyBatch(request)
                     && failedRoutes.add(request.path().split("/", -1)[2])) {
                 page.send(client, serverPort, request);
             } else {
