@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +77,19 @@ final class BatchFallbackTest {
             assertThat(threePuts(client, format -> Response.html(status))).endsWith("single");
             client.advanceMillis(60_000);
             assertThat(threePuts(client, BatchFallbackTest::accepted)).isEqualTo("single, empty binary, binary");
+        }
+    }
+
+    @Test
+    void eachWriteOfAJsonBatchHasItsOwnId() {
+        try (ScriptedCalls client = ScriptedCalls.warm(true)) {
+            assertThat(threePuts(client, format -> Response.html(415))).contains("binary");
+            puts.addAll(List.of(client.put("k0"), client.put("k1"), client.put("k2")));
+            client.next("/v1/kv/k0").respond(Response.written(57));
+            Matcher sessions = Pattern.compile("\"writeId\":\"(.{32})").matcher(client.next("/v1/batch").body);
+            assertThat(sessions.results().map(found -> found.group(1)))
+                    .hasSize(2)
+                    .doesNotHaveDuplicates();
         }
     }
 

@@ -9,6 +9,10 @@ import java.util.List;
 /** Planted bugs in write sessions. */
 final class SessionBugs {
     private static final String TABLE = "kv/machine/SessionTable.java";
+    private static final String FATE = "client/internal/write/WriteFate.java";
+    private static final String MODEL =
+            "client.internal.write.WriteFateTest.neverAppliedTwiceAndNeverFalselyNotAppliedInTwoAttempts";
+    private static final String IDS = "client.BatchFallbackTest.eachWriteOfAJsonBatchHasItsOwnId";
     private static final String CATEGORY = "write sessions";
     private static final long FIRST_SEED = 9_000_000_000L;
 
@@ -59,6 +63,36 @@ final class SessionBugs {
                                 "the client trusts a proxy's last delivery",
                                 CATEGORY,
                                 "client.WriteSessionTest.onlyAMemberProvesThatAnAttemptWasTurnedAway")
-                        .by("client/CallSession.java", "sessions.mayBeProxy(endpoint)", "false"));
+                        .by(FATE, "features().mayBeProxy(attempt.endpoint())", "false"),
+                tested(
+                                "sessions are evicted in the order of their creation",
+                                CATEGORY,
+                                "kv.machine.SessionTableTest.sessionThatKeepsWritingOutlivesNewerOnes")
+                        .by(TABLE, "/* accessOrder= */ true", "false"),
+                tested("concurrent writes share a session", CATEGORY, IDS)
+                        .by("client/internal/write/WriteSessions.java", "idle.poll()", "idle.peek()"),
+                tested("a batch entry gets no write ID", CATEGORY, IDS)
+                        .by("client/internal/protocol/Operation.java", "batchEntry.with(id)", "batchEntry"),
+                tested("a JSON batch omits the write IDs", CATEGORY, IDS)
+                        .by("client/internal/protocol/BatchEntry.java", "if (writeId != null)", "if (false)"),
+                tested("a full store counts as a stored result", CATEGORY, MODEL)
+                        .by(FATE, "\"too_large\",", "\"too_large\", \"space_quota\","),
+                tested("an error page from Balsa counts as its rejection", CATEGORY, MODEL)
+                        .by(FATE, "|| !isUnknownPath", "|| true"),
+                tested(
+                                "a write keeps its session in another cluster",
+                                CATEGORY,
+                                "client.StatusCheckTest.writeThatFollowsAReplacementUsesTheNewClustersSessions")
+                        .by(FATE, "sessions = other;", ""),
+                tested(
+                                "an endpoint counts as an older release forever",
+                                CATEGORY,
+                                "client.StatusCheckTest.statusOfAnOlderReleaseSelectsTheOriginalFormForTwoSeconds")
+                        .by("client/internal/write/ServerFeatures.java", " || nanoTime.getAsLong() - until >= 0", ""),
+                tested(
+                                "the client leaves a cluster that still responds",
+                                "cluster identity",
+                                "client.internal.routing.ClusterSurveyTest.staysWhileItsOwnClusterRespondsWithoutALeader")
+                        .by("client/internal/routing/ClusterSurvey.java", "own.responses() != ownResponses", "false"));
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +37,11 @@ final class WriteFateTest {
         ID_WITHOUT_STATUS_AFTER_EVICTIONS
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void neverAppliedTwiceAndNeverFalselyNotAppliedInTwoAttempts(Write write) {
-        assertThat(explore(write, new ArrayList<>(), 2)).as("sequences").isGreaterThan(100);
+    @Test
+    void neverAppliedTwiceAndNeverFalselyNotAppliedInTwoAttempts() {
+        for (Write write : Write.values()) {
+            assertThat(explore(write, new ArrayList<>(), 2)).as("sequences").isGreaterThan(100);
+        }
     }
 
     @ParameterizedTest
@@ -57,7 +59,8 @@ final class WriteFateTest {
         run.undelivered.forEach(request -> run.cluster.deliver(request, true));
         int applications = run.cluster.applications;
         if (applications > 1 || (isNotApplied && applications > 0) || (run.end == Step.SUCCEED && applications == 0)) {
-            throw new AssertionError(events + ": applied " + applications + " times, and " + run.result());
+            throw new AssertionError(
+                    write + " " + events + ": applied " + applications + " times, and " + run.result());
         }
         int sequences = 1;
         if (run.end == null && events.size() < attemptsMax) {
