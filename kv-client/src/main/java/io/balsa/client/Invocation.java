@@ -625,6 +625,7 @@ final class Invocation<T> {
 
     private synchronized Verdict unreadable(HttpTransport.Reply reply, Exception malformed) {
         return fate.onUnreadable(
+                reply,
                 Responses.isJson(reply)
                         ? reply.status() + ", but " + malformed.getMessage()
                         : Outcome.ofWrongServer(reply));

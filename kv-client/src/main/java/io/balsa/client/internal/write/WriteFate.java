@@ -163,8 +163,10 @@ public final class WriteFate {
     }
 
     /** Replaces the verdict {@link Step#SUCCEED} if the response cannot be decoded. */
-    public Verdict onUnreadable(String why) {
-        return new Verdict(foreign(), "bad_answer", why);
+    public Verdict onUnreadable(HttpTransport.Reply reply, String why) {
+        // Balsa would give a retry of the write the same result.
+        boolean isFinal = !operation.reads() && reply.revision() >= 0;
+        return new Verdict(isFinal ? Step.FAIL : foreign(), "bad_answer", why);
     }
 
     /** Starts over in a cluster that has replaced the call's own. Returns false if that is unsafe. */

@@ -181,7 +181,7 @@ final class WriteFateTest {
 
         private void receive(WriteFate.Sending sending, HttpTransport.Reply reply) {
             Verdict verdict = fate.onResponse(sending, reply, Outcome.of(reply));
-            follow(verdict.step() == Step.SUCCEED && reply.body().length == 0 ? fate.onUnreadable("a page") : verdict);
+            follow(verdict.step() == Step.SUCCEED && reply.body().length == 0 ? fate.onUnreadable(reply, "") : verdict);
         }
 
         private void follow(Verdict verdict) {
