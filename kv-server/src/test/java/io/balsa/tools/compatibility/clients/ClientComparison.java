@@ -119,7 +119,7 @@ public final class ClientComparison {
                 || results.stream()
                         .anyMatch(result ->
                                 result.failures().isEmpty() && !result.faults().contains(Trial.APPLIED_TWICE));
-        if (!current.faults().isEmpty() || (mustSucceed && !current.isSuccess())) {
+        if (!current.faults().isEmpty() || (mustSucceed && !row.mayTimeOut() && !current.isSuccess())) {
             String example = current.failures().isEmpty()
                     ? ""
                     : ": " + current.failures().get(0);

@@ -84,6 +84,11 @@ final class ComparisonServers implements AutoCloseable {
         return pair.get("leader".equals(http.status(pair.get(0).http()).get("role")) ? 1 : 0);
     }
 
+    /** Returns the leader of the pair, which evicts no sessions. */
+    ServerProcess leader() {
+        return pair.get(1 - pair.indexOf(follower()));
+    }
+
     boolean hasLeaked(String token) {
         return leakedCredentials.contains("Bearer " + token);
     }

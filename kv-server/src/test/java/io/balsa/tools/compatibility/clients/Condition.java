@@ -39,6 +39,8 @@ record Condition(Environment environment, Age age, Program program) {
     /** What the client has done before. */
     enum Age {
         NEW,
+        /** It is new, and so is its cluster, which has evicted no session. */
+        FIRST,
         /** It has just written. */
         WARM,
         /** It has just written, but is never offered write sessions. */
@@ -75,7 +77,7 @@ record Condition(Environment environment, Age age, Program program) {
     static List<Condition> all() {
         Set<Environment> statuses = EnumSet.range(Environment.STATUS_403, Environment.STATUS_HANGS);
         Set<Environment> pages = EnumSet.range(Environment.PAGE_FROM_BALSA, Environment.PAGE_REDIRECTS);
-        List<Age> anyAge = List.of(Age.NEW, Age.WARM, Age.IDLE);
+        List<Age> anyAge = List.of(Age.NEW, Age.FIRST, Age.WARM, Age.IDLE);
         List<Age> cold = List.of(Age.NEW, Age.IDLE);
         List<Age> warm = List.of(Age.WARM);
         List<Condition> rows = new ArrayList<>();
@@ -125,6 +127,14 @@ record Condition(Environment environment, Age age, Program program) {
     boolean mustSucceed() {
         return age == Age.WARM
                 && EnumSet.range(Environment.LATENCY_60, Environment.PAUSED).contains(environment);
+    }
+
+    /**
+     * Returns whether this build may time out although a release succeeds. Exempt, by "Exactly-once writes" in the
+     * guarantees: after evictions, a write without a recent log index needs a second round trip.
+     */
+    boolean mayTimeOut() {
+        return environment == Environment.LATENCY_60 && (age == Age.NEW || age == Age.IDLE) && !program.isRead();
     }
 
     /** Returns whether the condition would disturb others that use the same server. */

@@ -36,6 +36,9 @@ final class Trial {
 
     private static final int REQUESTS_PER_CALL_MAX = 3;
 
+    /** Each attempt gets half of the remaining time. */
+    private static final int REQUESTS_UNTIL_DEADLINE_MAX = 8;
+
     /** Status queries and member discovery, whose number must not depend on the number of calls. */
     private static final int OTHER_REQUESTS_MAX = 40;
 
@@ -73,14 +76,17 @@ final class Trial {
             throws IOException, ReflectiveOperationException {
         this.condition = condition;
         this.servers = servers;
-        server = condition.environment() == Environment.FOLLOWER ? servers.follower() : servers.single;
+        server = condition.environment() == Environment.FOLLOWER
+                ? servers.follower()
+                : condition.age() == Age.FIRST ? servers.leader() : servers.single;
         gateway = new Gateway(condition, server.http().getPort());
-        if (condition.age() == Age.NEW) {
+        boolean isNew = condition.age() == Age.NEW || condition.age() == Age.FIRST;
+        if (isNew) {
             gateway.degrade();
         }
         // Member discovery would keep an idle client up to date.
         client = build.connect(gateway.url(), token, condition.age() != Age.IDLE);
-        if (condition.age() != Age.NEW) {
+        if (!isNew) {
             client.put("warm", new byte[1], PATIENT).join();
         }
         preparedNanos = System.nanoTime();
@@ -98,7 +104,8 @@ final class Trial {
             int otherRequests = gateway.otherRequests.get();
             gateway.drain();
             Set<String> faults = condition.program().isRead() ? new TreeSet<>() : checkWrites(failures);
-            if (keyRequests > REQUESTS_PER_CALL_MAX * condition.program().calls || otherRequests > OTHER_REQUESTS_MAX) {
+            int perCall = condition.mayTimeOut() ? REQUESTS_UNTIL_DEADLINE_MAX : REQUESTS_PER_CALL_MAX;
+            if (keyRequests > perCall * condition.program().calls || otherRequests > OTHER_REQUESTS_MAX) {
                 faults.add("too many requests");
             }
             if (servers.hasLeaked(token)) {
