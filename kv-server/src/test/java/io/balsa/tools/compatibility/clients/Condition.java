@@ -30,6 +30,8 @@ record Condition(Environment environment, Age age, Program program) {
         /** The status takes 60% of the deadline. */
         STATUS_SLOW,
         STATUS_HANGS,
+        /** The status is slow, and the gateway removes {@code Kv-Write-Since} from all responses. */
+        STATUS_SLOW_WITHOUT_OFFER,
         /** The first response of each route is replaced with Balsa's {@code not_found} document, under status 502. */
         PAGE_FROM_BALSA,
         PAGE_MISSING,
@@ -92,6 +94,7 @@ record Condition(Environment environment, Age age, Program program) {
         add(rows, Set.of(Environment.PAUSED), warm, Program.BURST);
         add(rows, statuses, List.of(Age.NEW), Program.GET, Program.PUTS);
         add(rows, statuses, cold, Program.INCREMENT);
+        add(rows, Set.of(Environment.STATUS_SLOW_WITHOUT_OFFER), List.of(Age.NEW, Age.FIRST), Program.PUT);
         add(rows, pages, warm, Program.GET);
         add(rows, pages, List.of(Age.WARM, Age.SESSIONLESS), Program.PUT, Program.INCREMENT, Program.PUTS);
         return rows;

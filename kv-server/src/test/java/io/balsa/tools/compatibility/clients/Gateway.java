@@ -89,7 +89,7 @@ final class Gateway implements AutoCloseable {
             case STATUS_503 -> client.reject(503);
             case STATUS_DISCONNECTS -> client.close();
             case STATUS_HANGS -> {}
-            case STATUS_SLOW -> {
+            case STATUS_SLOW, STATUS_SLOW_WITHOUT_OFFER -> {
                 delay(60);
                 pass(request, client);
             }
@@ -101,7 +101,7 @@ final class Gateway implements AutoCloseable {
         transmit(request.body().length(), client);
         try (HttpProxy.Response response = client.send(serverPort, request)) {
             transmit(Integer.parseInt("0" + response.header("Content-Length")), client);
-            if (condition.age() == Age.SESSIONLESS) {
+            if (condition.age() == Age.SESSIONLESS || environment == Environment.STATUS_SLOW_WITHOUT_OFFER) {
                 response.head().removeIf(line -> line.matches("(?i)Kv-Write-Since:.*"));
             }
             ErrorPage page = switch (environment) {
