@@ -142,6 +142,12 @@ final class StatusCheckTest {
     }
 
     @Test
+    void rejectedProvisionalIdIsDroppedBehindAGatewayThatRemovesOffers() {
+        writeAfterStatusFailsWith(503).respond(FORGOTTEN.with("Kv-Write-Since", "-1"));
+        assertThat(client.next(PUT).id()).isEqualTo("none");
+    }
+
+    @Test
     void slowStatusSuppliesTheIndexThatReplacesAProvisionalOne() {
         assertThat(client.put("k", CallOption.deadline(Duration.ofSeconds(2)))).isNotDone();
         client.advanceMillis(600);

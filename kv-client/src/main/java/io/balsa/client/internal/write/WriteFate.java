@@ -251,7 +251,7 @@ public final class WriteFate {
         if (!isKeyForgotten && !code.equals("write_forgotten")) {
             return unproven(Step.BACK_OFF);
         }
-        boolean isOutdated = id == null ? isKeyForgotten && key != null : id.isProvisional() && reply.writeSince() >= 0;
+        boolean isOutdated = id == null ? isKeyForgotten && key != null : id.isProvisional();
         if (!isOutdated || proof.compareTo(Proof.NOT_APPLIED_UNLESS_EVICTED) > 0) {
             return unproven(Step.FAIL);
         }
@@ -265,7 +265,13 @@ public final class WriteFate {
             needsNewRevision = true;
             return Step.REFRESH_REVISION;
         }
-        id.refreshIndex();
+        if (reply.writeSince() >= 0) {
+            id.refreshIndex();
+        } else {
+            features().withdrawOffer(); // A gateway drops the offers, so the status would have ruled out an ID.
+            release();
+            id = null;
+        }
         return Step.RESEND;
     }
 
