@@ -53,7 +53,7 @@ public final class DiskSpace implements SpaceStatus {
     /**
      * One measurement of disk usage, in bytes.
      *
-     * @param stateBytes the size of the state's live data, excluding history
+     * @param stateBytes the size of the state's live data, excluding history and the stored results of retries
      * @param reusableBytes the reusable space inside the state and log files
      * @param freeBytes the free space on the file system
      * @param hasSparePages whether both the log and the state can accept more writes without growing

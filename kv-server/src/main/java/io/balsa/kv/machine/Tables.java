@@ -231,6 +231,10 @@ public final class Tables {
         return new UUID(number(sessionRecord, 1), number(sessionRecord, 9));
     }
 
+    static boolean isSession(byte[] key) {
+        return key[0] == SESSIONS;
+    }
+
     static byte[] sessionsFrom() {
         return new byte[] {SESSIONS};
     }
@@ -366,6 +370,11 @@ public final class Tables {
 
     static byte[] historyTo() {
         return new byte[] {TOMBSTONES + 1};
+    }
+
+    /** Returns whether a record with this key serves to recognize retries. Only the first byte is examined. */
+    public static boolean isForRetries(byte[] key) {
+        return key[0] == IDEMPOTENCY || key[0] == IDEMPOTENCY_ORDER || isSession(key) || key[0] == EVICTED_SESSIONS;
     }
 
     /** Returns whether a record with this key holds recorded history. Only the first byte is examined. */

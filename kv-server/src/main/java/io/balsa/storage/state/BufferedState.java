@@ -536,7 +536,7 @@ public final class BufferedState implements State, AutoCloseable {
     }
 
     /**
-     * Returns {@link #liveBytes} minus the history of past revisions, so that deleting keys always frees quota.
+     * Returns {@link #liveBytes} minus the {@link QuotaExemption}, so that deleting keys always frees quota.
      * Thread-safe.
      */
     public long quotaBytes() {

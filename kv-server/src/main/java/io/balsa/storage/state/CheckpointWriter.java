@@ -79,10 +79,10 @@ final class CheckpointWriter {
      */
     private long deferredBytesMax;
 
-    /** The disk space used by the history of past revisions, as of the last commit; see {@link HistoryFootprint}. */
-    private long historyBytes;
+    /** The disk space that is exempt from the quota, as of the last commit; see {@link QuotaExemption}. */
+    private long exemptBytes;
 
-    private long writtenHistoryBytes;
+    private long writtenExemptBytes;
 
     private Extent extent;
     private Extent written;
@@ -102,8 +102,8 @@ final class CheckpointWriter {
         this.file = layout.file().toFile();
         this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
         this.written = extent;
-        this.historyBytes = contents.historyBytes();
-        this.writtenHistoryBytes = historyBytes;
+        this.exemptBytes = contents.exemptBytes();
+        this.writtenExemptBytes = exemptBytes;
     }
 
     /**
@@ -123,7 +123,7 @@ final class CheckpointWriter {
         tight = cleaning.tight();
         changes = new IndexChanges();
         deferredBytesMax = deferrableBytes(table);
-        writtenHistoryBytes = historyBytes;
+        writtenExemptBytes = exemptBytes;
         for (long number = extent.first(); number < extent.firstUncleaned(); number++) {
             dbi.delete(txn, layout.segmentKey(number));
         }
@@ -244,7 +244,7 @@ final class CheckpointWriter {
      */
     private void put(KeyList keys, SegmentWriter writer, byte[] key, @Nullable ByteBuffer value, long hash, long slot) {
         boolean isKnown = slot != KeyIndex.NONE;
-        writtenHistoryBytes -= isKnown ? HistoryFootprint.of(key, key.length, index.bytesAt(slot)) : 0;
+        writtenExemptBytes -= isKnown ? QuotaExemption.of(key, key.length, index.bytesAt(slot)) : 0;
         if (value == null) {
             if (isKnown) {
                 writer.put(key, MemTable.REMOVED);
@@ -256,7 +256,7 @@ final class CheckpointWriter {
         }
         int bytes = Segment.sizeOf(key, value.remaining());
         long location = writer.put(key, value);
-        writtenHistoryBytes += HistoryFootprint.of(key, key.length, KeyIndex.rounded(bytes));
+        writtenExemptBytes += QuotaExemption.of(key, key.length, KeyIndex.rounded(bytes));
         if (isKnown) {
             changes.move(slot, location, bytes);
             changes.grow(KeyIndex.rounded(bytes) - index.bytesAt(slot));
@@ -282,7 +282,7 @@ final class CheckpointWriter {
     /** Confirms that the last {@link #write} is durable, and returns the resulting updates to the key index. */
     IndexChanges committed() {
         extent = written;
-        historyBytes = writtenHistoryBytes;
+        exemptBytes = writtenExemptBytes;
         return changes;
     }
 
@@ -306,10 +306,10 @@ final class CheckpointWriter {
     }
 
     /**
-     * Returns the disk space used by the history of past revisions, including the records of the last {@link #write}.
+     * Returns the disk space that is exempt from the quota, including the records of the last {@link #write}.
      */
-    long historyBytes() {
-        return writtenHistoryBytes;
+    long exemptBytes() {
+        return writtenExemptBytes;
     }
 
     /** Returns whether so much garbage remains that another checkpoint should run even without new changes. */

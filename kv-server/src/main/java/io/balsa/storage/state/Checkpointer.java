@@ -105,7 +105,7 @@ final class Checkpointer {
             this.liveBytes = writer.liveBytes() + keyListBytes;
             this.occupiedBytes = occupiedBytes(txn);
         }
-        this.quotaBytes = withoutHistory(liveBytes);
+        this.quotaBytes = withoutExempt(liveBytes);
         this.preallocator = PagePreallocator.open(file, usedBytes);
         this.spareBytes = diskSpace().spareBytes(writer.garbageBytes());
         this.changesMax = space().changesMax(keyListBytes, env.stat().pageSize);
@@ -296,13 +296,13 @@ final class Checkpointer {
         occupiedBytes = occupied;
         liveBytes = live;
         keyListBytes = live - writer.liveBytes();
-        quotaBytes = withoutHistory(live);
+        quotaBytes = withoutExempt(live);
         checkpointedIndex = index;
         return null;
     }
 
-    private long withoutHistory(long live) {
-        return Math.max(0, live - writer.historyBytes());
+    private long withoutExempt(long live) {
+        return Math.max(0, live - writer.exemptBytes());
     }
 
     private StorageException fullOrThrow(long index, LmdbException failure) {
@@ -333,7 +333,7 @@ final class Checkpointer {
         return liveBytes;
     }
 
-    /** Returns {@link #liveBytes} minus the history of past revisions. Thread-safe. */
+    /** Returns {@link #liveBytes} minus the {@link QuotaExemption}. Thread-safe. */
     long quotaBytes() {
         return quotaBytes;
     }

@@ -196,7 +196,7 @@ public final class StoredState {
         return checkpointer.liveBytes();
     }
 
-    /** Returns {@link #liveBytes} minus the history of past revisions. Thread-safe. */
+    /** Returns {@link #liveBytes} minus the {@link QuotaExemption}. Thread-safe. */
     long quotaBytes() {
         return checkpointer.quotaBytes();
     }

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** History occupies the disk, but not the quota. */
-final class HistoryFootprintTest {
+/** History and the stored results of retries occupy the disk, but not the quota. */
+final class QuotaExemptionTest {
     private static final long HISTORY_BYTES = 2 << 20;
     private static final int KEPT_BYTES = 500_000;
 
@@ -60,6 +64,26 @@ final class HistoryFootprintTest {
             }
             state.checkpoint();
             assertThat(state.quotaBytes()).isEqualTo(state.liveBytes());
+        }
+    }
+
+    @Test
+    void storageQuotaExcludesStoredResultsBeforeAndAfterARestart() {
+        try (BufferedState state = open()) {
+            KvStateMachine machine = new KvStateMachine(state);
+            Command delete = new Command.Delete(Key.of("k"), Precondition.NONE, true);
+            for (Command retryable : List.of(
+                    new Command.Idempotent(new IdempotencyKey("id"), delete),
+                    new Command.Sequenced(new WriteId(new UUID(1, 2), 1, 0), delete))) {
+                apply(machine, put(Key.of("k"), KEPT_BYTES));
+                apply(machine, retryable);
+            }
+            state.checkpoint();
+            assertThat(state.liveBytes()).isGreaterThan(2 * KEPT_BYTES);
+            assertThat(state.quotaBytes()).isLessThan(100_000);
+        }
+        try (BufferedState state = open()) {
+            assertThat(state.quotaBytes()).isLessThan(100_000);
         }
     }
 }
