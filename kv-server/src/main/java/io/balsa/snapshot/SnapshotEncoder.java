@@ -46,6 +46,11 @@ public final class SnapshotEncoder {
 
         /** The value of the key that {@link #nextKey} returned last. */
         byte[] value();
+
+        /** Returns whether the current chunk should end although it is not full. */
+        default boolean endsChunk() {
+            return false;
+        }
     }
 
     private final Source source;
@@ -81,36 +86,40 @@ public final class SnapshotEncoder {
     public ByteBuffer next() {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_HEADER_BYTES + partBytesMax);
         chunk.putInt(0).putLong(offset);
-        while (chunk.hasRemaining() && !done()) {
+        while (chunk.hasRemaining() && !done() && !source.endsChunk()) {
             if (unsentFrom == unsent.length) {
-                readRecord();
+                readRecord(chunk);
+            } else {
+                int count = Math.min(chunk.remaining(), unsent.length - unsentFrom);
+                chunk.put(unsent, unsentFrom, count);
+                unsentFrom += count;
             }
-            int count = Math.min(chunk.remaining(), unsent.length - unsentFrom);
-            chunk.put(unsent, unsentFrom, count);
-            unsentFrom += count;
-            offset += count;
         }
+        offset += chunk.position() - CHUNK_HEADER_BYTES;
         chunk.flip();
         previousChecksum = checksum(previousChecksum, chunk);
         return chunk.putInt(0, previousChecksum).asReadOnlyBuffer();
     }
 
-    private void readRecord() {
+    /** Writes the next record to the chunk if it fits, and otherwise to {@link #unsent}. */
+    private void readRecord(ByteBuffer chunk) {
         byte[] key = source.nextKey();
-        unsentFrom = 0;
         if (key == null) {
+            unsentFrom = 0;
             unsent =
                     ByteBuffer.allocate(10).putShort((short) 0).putLong(records).array();
             ended = true;
             return;
         }
         byte[] value = source.value();
-        unsent = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length + value.length)
-                .putShort((short) key.length)
-                .putInt(value.length)
-                .put(key)
-                .put(value)
-                .array();
+        int bytes = RECORD_HEADER_BYTES + key.length + value.length;
+        ByteBuffer target = chunk;
+        if (bytes > chunk.remaining()) {
+            unsent = new byte[bytes];
+            unsentFrom = 0;
+            target = ByteBuffer.wrap(unsent);
+        }
+        target.putShort((short) key.length).putInt(value.length).put(key).put(value);
         records++;
     }
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies a backup and counts its keys. A backup includes obsolete changes, so counting requires sorting them. */
+/** Verifies a backup and counts its keys. Older backups include obsolete changes, so counting requires sorting. */
 public final class BackupContents {
     private static final Entry.Position NOWHERE = new Entry.Position(0, 0);
 

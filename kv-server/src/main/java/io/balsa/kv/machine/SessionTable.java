@@ -179,7 +179,11 @@ final class SessionTable {
     private void dropOutcome(UUID session) {
         byte[] key = Tables.sessionRecord(session);
         byte[] record = Objects.requireNonNull(records.get(key));
-        records.put(key, record, Arrays.copyOf(record, FINGERPRINT_AT));
+        records.put(key, record, withoutOutcome(record));
         uncountIfLarge(session, record.length);
+    }
+
+    static byte[] withoutOutcome(byte[] record) {
+        return Arrays.copyOf(record, FINGERPRINT_AT);
     }
 }

@@ -478,6 +478,11 @@ public final class BufferedState implements State, AutoCloseable {
         return disk.openSnapshot(transfer, nowNanos);
     }
 
+    /** Like {@link #openSnapshot}, but without deleted values. */
+    SnapshotReader openBackup(SnapshotTransferId transfer, long nowNanos) {
+        return disk.openBackup(transfer, nowNanos);
+    }
+
     /**
      * Durably replaces the entire state with the snapshot in {@code file}. A crash leaves either the new state or the
      * old one at its last checkpoint. No snapshot reader may be open on this state.

@@ -158,6 +158,7 @@ final class CheckpointWriter {
         }
         put(new KeyList(dbi, layout, txn), writer, finder, table);
         writer.end();
+        changes.setTransaction(txn.getId());
         changes.setSegmentCount(writer.number() - first);
         written = new Extent(first, firstUncleaned, writer.number(), usedBytes + writer.bytes());
     }

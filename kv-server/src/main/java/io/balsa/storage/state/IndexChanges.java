@@ -1,6 +1,8 @@
 package io.balsa.storage.state;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The updates to the {@link KeyIndex} that result from one checkpoint. The checkpointer collects them while the index
@@ -29,6 +31,7 @@ final class IndexChanges {
     private final Triples additions = new Triples();
     private long growthBytes;
     private long segments;
+    private long transaction;
 
     /** Records a new location for the key in {@code slot}. If a slot is moved repeatedly, the last move wins. */
     void move(long slot, long location, int recordBytes) {
@@ -60,6 +63,24 @@ final class IndexChanges {
 
     long segments() {
         return segments;
+    }
+
+    /** Sets the ID of the LMDB transaction that writes the checkpoint. */
+    void setTransaction(long id) {
+        transaction = id;
+    }
+
+    long transaction() {
+        return transaction;
+    }
+
+    /** Reports the record locations that {@link #applyTo} is about to remove from the index. */
+    void forEachDisplaced(KeyIndex index, LongConsumer visitor) {
+        for (Triples slots : List.of(moves, removals)) {
+            for (int i = 0; i < slots.end; i += 3) {
+                visitor.accept(index.locationAt(slots.numbers[i]));
+            }
+        }
     }
 
     void applyTo(KeyIndex index) {

@@ -41,6 +41,7 @@ final class KeyIndex {
     private static final int SLOTS_OCCUPIED_MAX = SLOTS / 8 * 7;
 
     private static final int SLAB_BUCKETS = 32;
+    static final int SLAB_SLOTS = SLAB_BUCKETS * SLOTS;
 
     /** The maximum directory depth in hash bits. It is enough for 10⁹ keys, and the directory then uses 64 MiB. */
     private static final int BITS_MAX = 24;
@@ -158,6 +159,24 @@ final class KeyIndex {
             slot = findNext(slot, hash);
         }
         return slot;
+    }
+
+    /**
+     * Copies the locations in one slab of buckets, and returns their number, or -1 after the last slab. The index may
+     * change between calls: a key only ever moves to a later bucket, so an ascending scan misses none.
+     */
+    int copyLocations(int slab, long[] locations) {
+        if (slab >= slabs.size()) {
+            return -1;
+        }
+        ByteBuffer slots = slabs.get(slab);
+        int count = 0;
+        for (int slot = 0; slot < SLAB_SLOTS; slot++) {
+            long location = slots.getLong(slot * SLOT_BYTES);
+            locations[count] = location;
+            count += Long.signum(location); // Skips empty slots without an unpredictable branch.
+        }
+        return count;
     }
 
     /** Adds a key that is not in the index yet. */

@@ -229,7 +229,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             if (backup != null) {
                 return null;
             }
-            Backup opened = new Backup(state.openSnapshot(BACKUP_TRANSFER, System.nanoTime()));
+            Backup opened = new Backup(state.openBackup(BACKUP_TRANSFER, System.nanoTime()));
             backup = opened;
             return opened;
         }
@@ -257,6 +257,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
 
         /** Returns the next chunk, or null after the last. Throws IllegalStateException if the backup was aborted. */
         public @Nullable ByteBuffer next() {
+            reader.awaitIndexed();
             synchronized (readers) {
                 if (done) {
                     return null;

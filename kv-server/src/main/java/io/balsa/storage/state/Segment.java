@@ -65,6 +65,10 @@ public final class Segment {
         return location >>> OFFSET_BITS;
     }
 
+    static int offsetOf(long location) {
+        return (int) location & (BYTES_MAX - 1);
+    }
+
     static int sizeOf(byte[] key, int valueBytes) {
         return RECORD_HEADER_BYTES + key.length + valueBytes;
     }
@@ -170,7 +174,7 @@ public final class Segment {
     void seek(long location, ByteBuffer stored) {
         number = segmentOf(location);
         bytes = stored.order(ByteOrder.LITTLE_ENDIAN);
-        positionAt((int) location & (BYTES_MAX - 1));
+        positionAt(offsetOf(location));
     }
 
     /** Verifies the current record's checksum, and throws if the record is corrupt. */

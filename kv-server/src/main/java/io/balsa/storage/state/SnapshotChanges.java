@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the segments of a snapshot without opening a store. Segments also contain obsolete records, so the result is
+ * Decodes the segments of a snapshot without opening a store. Segments may contain obsolete records, so the result is
  * a sequence of changes, in which the last change of each key determines its state. A corrupt segment causes a
  * {@code CorruptStoreException}.
  */

@@ -43,6 +43,7 @@ public final class StoredState {
     private final Txn<ByteBuffer> readTxn;
     private final StateLayout layout;
     private final KeyIndex index;
+    private final LiveRecords live;
     private final MappedSegments mapped;
     private final RecordFinder records;
     private final CheckpointWriter writer;
@@ -69,6 +70,7 @@ public final class StoredState {
         this.installed = end == null ? EntryId.NONE : layout.readInstalled(end);
         Segments segments = new Segments(dbi, layout);
         Segments.Contents contents = known == null ? segments.read(readTxn, options.hashMask()) : known;
+        this.live = new LiveRecords(contents.index(), readTxn.getId());
         readTxn.reset();
         this.index = contents.index();
         this.mapped = new MappedSegments(number -> segment(segments, number));
@@ -172,7 +174,7 @@ public final class StoredState {
 
     /** Updates the key index after a checkpoint is durable, so that reads find the new records. */
     void apply(IndexChanges changes) {
-        changes.applyTo(index);
+        live.apply(changes);
         mapped.ensureCapacity(changes.segments());
     }
 
@@ -252,7 +254,16 @@ public final class StoredState {
 
     /** Opens a snapshot of the last checkpoint. Any thread may call it, except during {@link #close}. */
     SnapshotReader openSnapshot(SnapshotTransferId transfer, long nowNanos) {
-        return reclaimer.track(() -> new SnapshotReader(transfer, env, dbi, new StateLayout(layout.file()), nowNanos));
+        return reclaimer.track(
+                () -> new SnapshotReader(transfer, env.txnRead(), null, dbi, new StateLayout(layout.file()), nowNanos));
+    }
+
+    /** Like {@link #openSnapshot}, but without deleted values. */
+    SnapshotReader openBackup(SnapshotTransferId transfer, long nowNanos) {
+        return reclaimer.track(() -> {
+            LiveRecords.View view = live.open(env);
+            return new SnapshotReader(transfer, view.txn, view, dbi, new StateLayout(layout.file()), nowNanos);
+        });
     }
 
     /**
