@@ -7,7 +7,7 @@ final class ClientLimiter {
 
     final String address;
     private final ClientLimits limits;
-    private final boolean isRateLimited;
+    final boolean isRateLimited;
     private final TokenBucket requests;
     private final TokenBucket bytes;
     /** The client's open connections, maintained by {@link ClientLimiters}. */
@@ -20,6 +20,11 @@ final class ClientLimiter {
         long now = System.nanoTime();
         this.requests = new TokenBucket(limits.requestsPerSecondMax(), now);
         this.bytes = new TokenBucket(limits.bytesPerSecondMax(), now);
+    }
+
+    /** Returns whether a new limiter would allow no more than this one. */
+    boolean isRefilled(long nowNanos) {
+        return requests.isFull(nowNanos) && bytes.isFull(nowNanos);
     }
 
     /** Counts a new request against the rate limits, or throws {@link OverloadException} and counts nothing. */

@@ -2,13 +2,19 @@ package io.balsa.admission;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Tracks the {@link ClientLimiter} of each client address. Thread-safe. */
 final class ClientLimiters {
+    /** Bounds the limiters of disconnected clients to about 5 MB. */
+    static final int DISCONNECTED_MAX = 16_384;
+
     private final ClientLimits limits;
-    private final Map<String, ClientLimiter> byAddress = new ConcurrentHashMap<>();
+    private final Map<String, ClientLimiter> connected = new HashMap<>();
+    /** Kept so that reconnecting does not reset a rate limit. Oldest first. */
+    private final Map<String, ClientLimiter> disconnected = new LinkedHashMap<>();
 
     ClientLimiters(ClientLimits limits) {
         this.limits = limits;
@@ -18,27 +24,42 @@ final class ClientLimiters {
      * Counts a new connection and returns its client's limiter, or {@link ClientLimiter#REFUSED} if the client has too
      * many connections. Call {@link #release} once when the connection closes.
      */
-    ClientLimiter acquire(SocketAddress remote) {
+    synchronized ClientLimiter acquire(SocketAddress remote) {
         String address =
                 remote instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
-        boolean[] refused = new boolean[1];
-        ClientLimiter client = byAddress.compute(address, (key, known) -> {
-            ClientLimiter found = known == null ? new ClientLimiter(address, limits) : known;
-            refused[0] = found.connections >= limits.connectionsMax();
-            found.connections += refused[0] ? 0 : 1;
-            return found;
-        });
-        return refused[0] ? ClientLimiter.REFUSED : client;
+        ClientLimiter client = connected.computeIfAbsent(address, this::resume);
+        if (client.connections >= limits.connectionsMax()) {
+            return ClientLimiter.REFUSED;
+        }
+        client.connections++;
+        return client;
     }
 
-    /** Counts a closed connection, and removes the limiter after the client's last one. */
-    void release(ClientLimiter client) {
-        if (client == ClientLimiter.REFUSED) {
+    private ClientLimiter resume(String address) {
+        ClientLimiter known = disconnected.remove(address);
+        return known == null ? new ClientLimiter(address, limits) : known;
+    }
+
+    /** Counts a closed connection. */
+    synchronized void release(ClientLimiter client) {
+        if (client == ClientLimiter.REFUSED || --client.connections > 0) {
             return;
         }
-        byAddress.computeIfPresent(client.address, (address, known) -> {
-            known.connections--;
-            return known.connections == 0 ? null : known;
-        });
+        connected.remove(client.address);
+        if (client.isRateLimited) {
+            if (disconnected.size() == DISCONNECTED_MAX) {
+                evict();
+            }
+            disconnected.put(client.address, client);
+        }
+    }
+
+    /** Removes the refilled limiters, and then the oldest. It frees at least a quarter, so that it rarely runs. */
+    private void evict() {
+        long now = System.nanoTime();
+        disconnected.values().removeIf(client -> client.isRefilled(now));
+        while (disconnected.size() > DISCONNECTED_MAX / 4 * 3) {
+            disconnected.remove(disconnected.keySet().iterator().next());
+        }
     }
 }

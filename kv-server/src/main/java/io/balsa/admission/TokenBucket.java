@@ -23,6 +23,10 @@ final class TokenBucket {
         return nanosPerToken > 0 && emptyAtNanos.get() - nowNanos > 0;
     }
 
+    boolean isFull(long nowNanos) {
+        return nowNanos - emptyAtNanos.get() >= BURST_NANOS;
+    }
+
     void spend(long amount, long nowNanos) {
         if (nanosPerToken > 0 && amount > 0) {
             long nanos = (long) (amount * nanosPerToken);
