@@ -75,4 +75,18 @@ public record HttpConfig(
                 idleMillisMax,
                 limits);
     }
+
+    public HttpConfig withIdleMillisMax(long millis) {
+        return new HttpConfig(
+                host,
+                port,
+                connectionsMax,
+                inFlightRequestsMax,
+                inFlightBytesMax,
+                responseBytesMax,
+                headMillisMax,
+                bodyMillisMax,
+                millis,
+                perClient);
+    }
 }

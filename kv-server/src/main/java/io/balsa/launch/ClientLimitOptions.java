@@ -1,10 +1,14 @@
 package io.balsa.launch;
 
 import io.balsa.admission.ClientLimits;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 
 /** The {@code balsa server} options that set per-client connection and rate limits. */
 final class ClientLimitOptions {
+    /** The Java client reuses a connection that has been idle for up to 20 s. */
+    private static final int IDLE_SECONDS_MIN = 30;
+
     @Option(
             names = "--client-connections",
             defaultValue = "11000",
@@ -28,6 +32,21 @@ final class ClientLimitOptions {
             description = "Bandwidth limit per client address in MiB/s, or 0 for no limit. Counts"
                     + " requests and responses, excluding watches. Default: ${DEFAULT-VALUE}")
     private long mibPerSecond;
+
+    @Option(
+            names = "--client-idle-s",
+            defaultValue = "60",
+            paramLabel = "SECONDS",
+            description = "Time after which an idle HTTP/1.1 connection is closed, at least 30. It must exceed"
+                    + " the idle timeout of a load balancer. Default: ${DEFAULT-VALUE}")
+    private int idleSeconds;
+
+    long idleMillis() {
+        if (idleSeconds < IDLE_SECONDS_MIN) {
+            throw new IllegalArgumentException("--client-idle-s must be at least " + IDLE_SECONDS_MIN);
+        }
+        return TimeUnit.SECONDS.toMillis(idleSeconds);
+    }
 
     ClientLimits limits() {
         if (connections < 1 || requestsPerSecond < 0 || mibPerSecond < 0 || mibPerSecond > 1 << 20) {

@@ -332,6 +332,7 @@ public final class ServerOptions {
                             etcd.config()),
                     tls.config(),
                     perClient.limits(),
+                    perClient.idleMillis(),
                     new ServerConfig.Access(auth, operatorToken),
                     dataDirectory,
                     auditLog == null ? dataDirectory.resolve("audit.log") : auditLog,

@@ -166,9 +166,7 @@ public final class Server implements AutoCloseable {
                 MESSAGE_BATCHES_MAX,
                 this::halt);
         vitals = vitalsMonitor();
-        HttpConfig httpConfig = HttpConfig.at(
-                        listeners.http().host(), listeners.http().port(), host.memoryBytes())
-                .withPerClient(config.perClient());
+        HttpConfig httpConfig = httpConfig();
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
         shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), metrics));
@@ -412,6 +410,12 @@ public final class Server implements AutoCloseable {
     /** Records on a worker thread: the first entry opens the audit file, which must not block Raft's thread. */
     private void audit(AuditEntry entry) {
         vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
+    }
+
+    private HttpConfig httpConfig() {
+        return HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes())
+                .withPerClient(config.perClient())
+                .withIdleMillisMax(config.idleMillisMax());
     }
 
     private void manageTokens() throws IOException {

@@ -64,6 +64,7 @@ final class ServerTest {
                                 ServerConfig.Etcd.OFF),
                         ServerConfig.Tls.NONE,
                         ClientLimits.DEFAULT,
+                        60_000,
                         ServerConfig.Access.OPEN,
                         directory,
                         directory.resolve("audit.log"),

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls the encryption of its ports
  * @param perClient the limits for each client address
+ * @param idleMillisMax the timeout of an idle client connection
  * @param access the authentication settings
  * @param auditLog the file that records administrative changes and denied requests
  * @param readLeases whether this server grants read leases to leaders, and serves lease reads as the leader
@@ -33,6 +34,7 @@ public record ServerConfig(
         Addresses addresses,
         Tls tls,
         ClientLimits perClient,
+        long idleMillisMax,
         Access access,
         Path dataDirectory,
         Path auditLog,
@@ -67,6 +69,7 @@ public record ServerConfig(
                         http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft(), addresses.etcd()),
                 tls,
                 perClient,
+                idleMillisMax,
                 access,
                 dataDirectory,
                 auditLog,

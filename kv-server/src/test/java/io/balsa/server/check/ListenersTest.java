@@ -49,6 +49,7 @@ final class ListenersTest {
                         ServerConfig.Etcd.OFF),
                 tls,
                 ClientLimits.DEFAULT,
+                60_000,
                 ServerConfig.Access.OPEN,
                 Path.of("data"),
                 Path.of("audit.log"),
