@@ -149,6 +149,13 @@ final class AcceptedConnection {
     }
 
     private void onHello(Hello hello) {
+        if (hello.isIdentityQuery()) {
+            isClosed = true;
+            Hello identity = acceptor.helloTo(hello.from(), false).withoutClusterUuid();
+            Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, identity::encode)
+                    .onComplete(written -> acceptor.dismiss(this));
+            return;
+        }
         if (hello.offersClusterUuid() && !hasRequestedUuid) {
             hasRequestedUuid = true;
             Wire.write(socket, Frame.HEADER_BYTES, out -> Frame.empty(out, Frame.UUID_WANTED));

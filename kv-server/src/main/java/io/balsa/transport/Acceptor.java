@@ -206,6 +206,11 @@ final class Acceptor {
 
     void onStallNotice(AcceptedConnection connection, ByteBuffer frame) {
         listener.onStallNotice(frame);
+        dismiss(connection);
+    }
+
+    /** Closes a connection that has served its purpose without a handshake. */
+    void dismiss(AcceptedConnection connection) {
         handshaking.remove(connection);
         connection.close();
     }

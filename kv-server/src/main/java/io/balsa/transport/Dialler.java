@@ -50,11 +50,14 @@ final class Dialler {
 
     /** Gives Vert.x only IP addresses, because its DNS client ignores much of the system's configuration. */
     private Future<NetSocket> connect(HostAndPort address) {
-        String host = address.host();
+        return resolve(address.host()).compose(ip -> connectInNextTask(address.port(), ip));
+    }
+
+    /** Completes with the IP address of {@code host}, however long the lookup takes. */
+    Future<String> resolve(String host) {
         return isIpAddress(host)
-                ? connectInNextTask(address.port(), host)
-                : Future.fromCompletionStage(resolver.resolve(host), context)
-                        .compose(ip -> connectInNextTask(address.port(), ip));
+                ? Future.succeededFuture(host)
+                : Future.fromCompletionStage(resolver.resolve(host), context);
     }
 
     /**

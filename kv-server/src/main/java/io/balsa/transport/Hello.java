@@ -73,6 +73,9 @@ record Hello(
     static final String LEARNER_SUFFIX = "/learner";
     static final String OFFERS_UUID = "+uuid";
 
+    /** The cluster ID of an {@link #identityQuery}. Releases up to 0.6.0 log it when they reject the query. */
+    private static final String QUERY = "(none: this is a harmless identity query)";
+
     private static final int MAGIC = 0x42414c53;
 
     private static final String PROCESS_PREFIX = "process=";
@@ -98,6 +101,22 @@ record Hello(
      */
     static String expectedDirectoryIdOf(@Nullable Member member) {
         return member == null ? "" : member.directoryId() + (member.isVoter() ? "" : LEARNER_SUFFIX);
+    }
+
+    /** Returns a hello that every release rejects without acting on it, because it claims no cluster, log or member. */
+    static Hello identityQuery(NodeId from) {
+        return new Hello(from, from, QUERY, "", "", "", "", 0, false, 1, "", "", null);
+    }
+
+    boolean isIdentityQuery() {
+        return equals(identityQuery(from));
+    }
+
+    /** Returns whether both hellos come from one server, which may have restarted in between. */
+    boolean isSameServer(Hello other) {
+        return from.equals(other.from)
+                && dataDirectoryId.equals(other.dataDirectoryId)
+                && raftAddress.equals(other.raftAddress);
     }
 
     /** Returns a copy of this hello that rejects {@code dialler}. */

@@ -7,6 +7,7 @@ import io.balsa.node.SpaceAlarm;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.HandshakeFailure;
+import io.balsa.transport.Substitutes.Substitute;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *      └────────────────┴─────────────────────┴──────────────────────┘        close() ─▶ CLOSED from any state
  * </pre>
  *
- * <p>If the peer cannot be reached by its host name, the next attempt goes to its {@link PeerSource}.
+ * <p>If an attempt by host name fails or is slow, the peer's {@link Substitutes} are searched meanwhile.
  *
  * <p>Owned by the event loop. {@link #isEstablished}, {@link #isResponsive}, {@link #dialled}, {@link #spaceAlarm} and
  * {@link #bytesQueued} are thread-safe.
@@ -55,7 +56,7 @@ final class PeerConnection {
     private static final int BACKOFF_RESET_MILLIS = 1000;
     /** The minimum age of a connection attempt before {@link #dialNow} may replace it. */
     private static final int DIAL_RESTART_MILLIS = 50;
-    /** How long {@link #dialNow} waits for a connection by host name before it tries the peer's source address. */
+    /** The interval between searches for a substitute during an attempt by host name. */
     private static final int NAME_WAIT_MILLIS = 500;
 
     private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(2 * TICK_MILLIS + PONG_TIMEOUT_MILLIS);
@@ -71,7 +72,7 @@ final class PeerConnection {
     private final Vertx vertx;
     private final Dialler dialler;
     private final Supplier<Hello> hello;
-    private final Supplier<@Nullable PeerSource> currentSource;
+    private final Substitutes substitutes;
     private final NodeId peer;
     private final PeerValidator validator;
     private final Counters counters;
@@ -90,8 +91,8 @@ final class PeerConnection {
     private List<HostAndPort> addresses;
     /** The element of {@link #addresses} that is connected, or is tried next. */
     private HostAndPort address;
-    /** The source that the latest attempt has dialled instead of {@link #address}, if any. */
-    private @Nullable PeerSource source;
+    /** The substitute that the latest attempt has dialled instead of {@link #address}, if any. */
+    private @Nullable Substitute substitute;
 
     private volatile HostAndPort dialled;
 
@@ -143,7 +144,9 @@ final class PeerConnection {
         this.addresses = addresses;
         this.address = addresses.get(0);
         this.dialled = address;
-        this.currentSource = currentSource;
+        this.substitutes = new Substitutes(
+                currentSource,
+                ip -> new Probe(vertx, dialler, Hello.identityQuery(hello.get().from()), ip).identify(skipOptionalTls));
         this.validator = validator;
         this.counters = counters;
         this.log = log;
@@ -180,7 +183,7 @@ final class PeerConnection {
     /** Returns the hello of the process at the peer's address, or null without a connection to that address. */
     @Nullable
     Hello response() {
-        return established && source == null ? response : null;
+        return established && substitute == null ? response : null;
     }
 
     boolean isEstablished() {
@@ -210,17 +213,12 @@ final class PeerConnection {
         if (state == State.WAITING || abandonable) {
             dial();
         }
-        if (state == State.DIALLING && source == null && timer < 0) {
-            timer = vertx.setTimer(NAME_WAIT_MILLIS, late -> {
-                timer = -1;
-                tryDialSource();
-            });
-        }
     }
 
-    /** Replaces a connection to the peer's source address with one by its host name. */
-    void abandonSource() {
-        if (source != null && state != State.CLOSED) {
+    /** Replaces a connection to a substitute with one by the peer's host name. */
+    void abandonSubstitute() {
+        substitutes.forgetLast();
+        if (substitute != null && state != State.CLOSED) {
             dropSocket();
             dial();
         }
@@ -279,22 +277,33 @@ final class PeerConnection {
     }
 
     private void dial() {
-        source = null;
+        substitute = null;
+        dialled = address;
         dial(address);
+        if (state == State.DIALLING && !Dialler.isIpAddress(address.host())) {
+            scheduleSearch();
+        }
     }
 
-    private boolean tryDialSource() {
-        PeerSource current = currentSource.get();
-        HostAndPort substitute = current == null ? null : current.substituteFor(address);
-        if (substitute != null) {
-            source = current;
-            dial(substitute);
+    private void scheduleSearch() {
+        timer = vertx.setTimer(NAME_WAIT_MILLIS, late -> {
+            scheduleSearch();
+            substitutes.search(address, this::dialSubstitute);
+        });
+    }
+
+    private void dialSubstitute(Substitute found) {
+        if (substitute == null
+                && (state == State.WAITING || state == State.DIALLING)
+                && addresses.contains(found.name())) {
+            substitute = found;
+            address = found.name();
+            dialled = found.isSource() ? found.ip() : address;
+            dial(found.ip());
         }
-        return substitute != null;
     }
 
     private void dial(HostAndPort target) {
-        dialled = target;
         cancelTimer();
         enter(State.DIALLING);
         attempt++;
@@ -359,7 +368,7 @@ final class PeerConnection {
                 if (state == State.GREETING && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
                     Wire.write(from, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.get()::encode);
                 } else if (state == State.GREETING) {
-                    completeHandshake(Hello.decode(frame));
+                    completeHandshake(from, Hello.decode(frame));
                     reader.lengthMax(Frame.LENGTH_MAX);
                 } else {
                     onFrame(frame);
@@ -374,14 +383,14 @@ final class PeerConnection {
         }
     }
 
-    private void completeHandshake(Hello peerHello) throws HandshakeRejectedException {
+    private void completeHandshake(NetSocket from, Hello peerHello) throws HandshakeRejectedException {
         if (!peerHello.rejection().isEmpty()) {
             throw new HandshakeRejectedException("rejected by the peer: " + peerHello.rejection());
         }
         if (!peerHello.from().equals(peer)) {
             throw new HandshakeRejectedException("expected " + peer + ", but " + peerHello.from() + " responded");
         }
-        if (source != null && !source.hello().isSameProcess(peerHello)) {
+        if (substitute != null && !substitute.accepts(peerHello)) {
             throw new HandshakeRejectedException("the process that responded is not the one that connected as " + peer);
         }
         String rejection = validator.checkHello(peerHello);
@@ -392,6 +401,9 @@ final class PeerConnection {
             throw new HandshakeRejectedException(rejection);
         }
         response = peerHello;
+        if (substitute == null && from.remoteAddress() != null) {
+            substitutes.reached(address, from.remoteAddress().hostAddress(), peerHello);
+        }
         cancelTimer();
         enter(State.ESTABLISHED);
         skipOptionalTls = false;
@@ -478,8 +490,8 @@ final class PeerConnection {
         enter(State.WAITING);
         log.warn("down " + peer, "no connection to " + peer + " at " + location() + ": " + reason);
         if (!wasEstablished) {
-            if (source == null && tryDialSource()) {
-                return;
+            if (substitute == null) {
+                substitutes.search(address, this::dialSubstitute);
             }
             address = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
         }
@@ -490,7 +502,7 @@ final class PeerConnection {
     }
 
     private String location() {
-        return source == null ? address.toString() : dialled + " (its source address, instead of " + address + ")";
+        return substitute == null ? address.toString() : substitute.describe();
     }
 
     private void dropSocket() {

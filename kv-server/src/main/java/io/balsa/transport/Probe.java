@@ -10,40 +10,81 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Connects to an address once to identify the server there, and then disconnects. Owned by the event loop. */
 final class Probe {
+    /** The timeout after the lookup. It is short because a running server responds immediately. */
+    private static final long RESPONSE_MILLIS_MAX = 3_000;
+
     private final Vertx vertx;
     private final Dialler dialler;
     private final Hello hello;
-    private final PeerConnection.PeerValidator validator;
-    private final HostAndPort address;
-    private final Promise<PeerInfo> found = Promise.promise();
 
-    Probe(Vertx vertx, Dialler dialler, Hello hello, PeerConnection.PeerValidator validator, HostAndPort address) {
+    private final HostAndPort address;
+    private final Promise<Hello> found = Promise.promise();
+
+    Probe(Vertx vertx, Dialler dialler, Hello hello, HostAndPort address) {
         this.vertx = vertx;
         this.dialler = dialler;
         this.hello = hello;
-        this.validator = validator;
         this.address = address;
     }
 
-    /** Returns the server's handshake, or fails with an IOException whose message is suitable for an operator. */
-    Future<PeerInfo> run(long timeoutMillis) {
+    /**
+     * Returns the handshake of the expected server, or fails with an IOException whose message is suitable for an operator.
+     *
+     * @param timeoutMillis limits the lookup of the host name
+     */
+    Future<PeerInfo> run(PeerConnection.PeerValidator validator, long timeoutMillis) {
+        long timer = vertx.setTimer(
+                timeoutMillis,
+                late -> fail("the DNS lookup of " + address.host() + " took more than " + timeoutMillis
+                        + " ms; check this server's resolver, or raise the timeout"));
+        dialler.resolve(address.host()).onComplete(ip -> {
+            vertx.cancelTimer(timer);
+            if (ip.failed()) {
+                cannotConnect(ip.cause());
+            } else if (!found.future().isComplete()) {
+                connect(
+                        HostAndPort.create(ip.result(), address.port()),
+                        false,
+                        Math.min(timeoutMillis, RESPONSE_MILLIS_MAX));
+            }
+        });
+        return found.future().compose(response -> {
+            String objection = objection(response, validator);
+            return objection == null
+                    ? Future.succeededFuture(response.peerInfo())
+                    : Future.failedFuture(new IOException(objection));
+        });
+    }
+
+    /** Returns the response of whichever server is at an IP address, even if it is a rejection. */
+    Future<Hello> identify(boolean skipOptionalTls) {
+        connect(address, skipOptionalTls, PeerConnection.HELLO_TIMEOUT_MILLIS);
+        return found.future();
+    }
+
+    private void connect(HostAndPort ip, boolean skipOptionalTls, long timeoutMillis) {
         long timer = vertx.setTimer(
                 timeoutMillis,
                 late -> fail("no response from " + address + " within " + timeoutMillis
                         + " ms; check that the server is running and reachable"));
-        dialler.dial(address, false).onComplete(connected -> {
+        dialler.dial(ip, skipOptionalTls).onComplete(connected -> {
             if (connected.failed()) {
-                fail("cannot connect to " + address + ": " + SocketFailure.reason(connected.cause()));
+                cannotConnect(connected.cause());
             } else if (found.future().isComplete()) {
                 Wire.abort(connected.result());
             } else {
                 startHandshake(connected.result());
             }
         });
-        return found.future().onComplete(done -> vertx.cancelTimer(timer));
+        found.future().onComplete(done -> vertx.cancelTimer(timer));
+    }
+
+    private void cannotConnect(Throwable cause) {
+        fail("cannot connect to " + address + ": " + SocketFailure.reason(cause));
     }
 
     private void startHandshake(NetSocket socket) {
@@ -65,33 +106,29 @@ final class Probe {
             if (frame != null && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
                 Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
             } else if (frame != null) {
-                checkResponse(Hello.decode(frame));
+                found.tryComplete(Hello.decode(frame));
             }
         } catch (MalformedFrameException | HandshakeRejectedException invalid) {
             fail("invalid response from " + address + ": " + invalid.getMessage());
         }
     }
 
-    private void checkResponse(Hello response) {
+    private @Nullable String objection(Hello response, PeerConnection.PeerValidator validator) {
         NodeId expected = hello.to();
         if (!response.clusterId().equals(hello.clusterId())) {
-            fail(response.from() + " at " + address + " belongs to cluster '" + response.clusterId() + "', not to '"
-                    + hello.clusterId() + "'");
-        } else if (!response.from().equals(expected)) {
-            fail(response.from() + " is at " + address + ", not " + expected);
-        } else if (!response.rejection().isEmpty()) {
-            fail(expected + " at " + address + " rejected the connection: " + response.rejection()
+            return response.from() + " at " + address + " belongs to cluster '" + response.clusterId() + "', not to '"
+                    + hello.clusterId() + "'";
+        }
+        if (!response.from().equals(expected)) {
+            return response.from() + " is at " + address + ", not " + expected;
+        }
+        if (!response.rejection().isEmpty()) {
+            return expected + " at " + address + " rejected the connection: " + response.rejection()
                     + (response.lastLogIndex() > 0
                             ? "; to add it, start it with an empty data directory and --join"
-                            : ""));
-        } else {
-            String rejection = validator.checkHello(response);
-            if (rejection == null) {
-                found.tryComplete(response.peerInfo());
-            } else {
-                fail(rejection);
-            }
+                            : "");
         }
+        return validator.checkHello(response);
     }
 
     private void fail(String reason) {

@@ -277,8 +277,8 @@ public final class TcpTransport implements Transport {
      */
     public Future<PeerInfo> probe(NodeId node, HostAndPort address, long timeoutMillis) {
         Promise<PeerInfo> found = Promise.promise();
-        context.runOnContext(ignored -> new Probe(vertx, dialler, helloTo(node), events, address)
-                .run(timeoutMillis)
+        context.runOnContext(ignored -> new Probe(vertx, dialler, helloTo(node), address)
+                .run(events, timeoutMillis)
                 .onComplete(found));
         return found.future();
     }
@@ -531,7 +531,7 @@ public final class TcpTransport implements Transport {
         public void contested(NodeId peer) {
             PeerConnection connection = connections.get(peer);
             if (connection != null) {
-                connection.abandonSource();
+                connection.abandonSubstitute();
             }
         }
 

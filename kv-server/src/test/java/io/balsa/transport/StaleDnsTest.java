@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.internal.net.HostResolver;
@@ -9,11 +10,14 @@ import io.balsa.raft.Membership;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -135,5 +139,79 @@ final class StaleDnsTest extends TransportFixture {
     private HostAndPort at(String host) {
         return HostAndPort.create(
                 host, Objects.requireNonNull(addresses.get(N2)).port());
+    }
+
+    @Test
+    void reconnectionDoesNotWaitForAHangingLookup() throws Exception {
+        Semaphore responses = new Semaphore(1);
+        try {
+            Server first = first(host -> {
+                responses.acquireUninterruptibly();
+                return InetAddress.getAllByName(LOOPBACK);
+            });
+            // Its wrong address for n1 leaves it without a source address, as a proxy would.
+            Callable<Server> start = () -> new Server(
+                    N2,
+                    "home",
+                    "data-n2",
+                    at(NAME).toString(),
+                    at(LOOPBACK),
+                    new TreeMap<>(Map.of(N1, freeAddress())),
+                    transport -> {});
+            Server second = start.call();
+            await().until(() -> {
+                if (responses.hasQueuedThreads()) {
+                    responses.release();
+                }
+                return first.transport.isConnectedTo(N2);
+            });
+            responses.drainPermits();
+            get(second.transport.close());
+            await().until(() -> !first.transport.isConnectedTo(N2));
+            assertReaches(first, start.call());
+        } finally {
+            responses.release(1_000);
+        }
+    }
+
+    @Test
+    void unrelatedServerAtTheSourceAddressGetsOnlyIdentityQueries() throws Exception {
+        Server first = first(UNKNOWN);
+        try (ServerSocket unrelated = new ServerSocket(at(LOOPBACK).port(), 1, InetAddress.getByName(LOOPBACK));
+                RawPeer peer = RawPeer.dial(first.port)) {
+            unrelated.setSoTimeout(60_000);
+            peer.send(advertising(NAME).hello());
+            for (int i = 0; i < 3; i++) {
+                try (RawPeer dialler = new RawPeer(unrelated.accept())) {
+                    assertThat(dialler.readHello()).isEqualTo(Hello.identityQuery(N1));
+                    dialler.send(new Hello(
+                            N2, N1, "home", "other-data", at(NAME).toString(), "", "", 0, false, 1, "", "", null));
+                }
+            }
+        }
+    }
+
+    @Test
+    void identityQueryIsNeitherAHandshakeNorARejection() throws Exception {
+        Server first = first(UNKNOWN);
+        try (RawPeer peer = RawPeer.dial(first.port)) {
+            peer.send(Hello.identityQuery(N1));
+            assertThat(peer.readHello().dataDirectoryId()).isEqualTo("data-n1");
+            assertThat(peer.awaitClose()).isTrue();
+        }
+        assertThat(first.handshakes).isEmpty();
+        assertThat(logLines.lines).noneMatch(line -> line.contains("rejected"));
+    }
+
+    @Test
+    void probeWaitsForTheLookupAndNamesItOnATimeout() throws Exception {
+        CompletableFuture<InetAddress[]> lookup = new CompletableFuture<>();
+        Server first = first(host -> lookup.join());
+        second(LOOPBACK);
+        var patient = first.transport.probe(N2, at(NAME), 60_000);
+        assertThatThrownBy(() -> get(first.transport.probe(N2, at(NAME), 50)))
+                .hasMessageContaining("the DNS lookup of " + NAME);
+        lookup.complete(InetAddress.getAllByName(LOOPBACK));
+        assertThat(get(patient).directoryId()).isEqualTo("data-n2");
     }
 }

@@ -33,6 +33,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.raft.Proposal;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemberService implements Service {
     private static final String MEMBERS = "/v1/cluster/members";
 
-    /** The timeout for probing a new member. It is short because a running server responds immediately. */
-    private static final long PROBE_MILLIS_MAX = 3_000;
+    /** The default timeout for looking up a new member. A resolver waits 5 s for each response that is lost. */
+    private static final long LOOKUP_MILLIS_DEFAULT = 30_000;
 
     private final NodeGateway gateway;
     private final Responses responses;
@@ -187,10 +188,14 @@ public final class MemberService implements Service {
         exchange.delegate();
         Node node = gateway.node(exchange);
         Consumer<ChangeResult> changed = exchange.then(result -> changed(exchange, 201, result));
-        memberProbe.probe(request.id(), request.address(), Math.min(timeoutMillis, PROBE_MILLIS_MAX), found -> {
+        long lookupMillis =
+                exchange.parameters().millis(TIMEOUT, LOOKUP_MILLIS_DEFAULT, CommonParameters.TIMEOUT_MILLIS_MAX);
+        long startNanos = System.nanoTime();
+        memberProbe.probe(request.id(), request.address(), lookupMillis, found -> {
             if (found instanceof MemberProbe.Result.Found server) {
                 MembershipChange change = new MembershipChange.Add(request.learner(server.directoryId()));
-                node.change(change, revision, timeoutMillis, changed);
+                long leftMillis = lookupMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                node.change(change, revision, Math.max(1, Math.min(timeoutMillis, leftMillis)), changed);
             } else {
                 exchange.resume(() -> unusable(exchange, ((MemberProbe.Result.Unusable) found).reason()));
             }

@@ -8,8 +8,10 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,6 +51,10 @@ public final class MemberCommand {
         @Mixin
         final ClientOptions options = new ClientOptions();
 
+        final boolean hasTimeout() {
+            return Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
+        }
+
         final void print(MemberTable members) throws IOException {
             PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
             if (options.json()) {
@@ -71,9 +77,13 @@ public final class MemberCommand {
 
         abstract ClusterStatus call(BalsaClient client);
 
+        BalsaClient open() {
+            return options.open();
+        }
+
         @Override
         public final Integer call() throws IOException {
-            try (BalsaClient client = options.open()) {
+            try (BalsaClient client = open()) {
                 print(new MemberTable(call(client), null));
             }
             return ExitCodes.OK;
@@ -104,10 +114,16 @@ public final class MemberCommand {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Add a server that was started with --join. It becomes a voter once it has caught up.",
+            description = {
+                "Add a server that was started with --join. It becomes a voter once it has caught up.",
+                "For a host name, --timeout defaults to 30s, because the lookup can be slow."
+            },
             footerHeading = "%nExample:%n",
             footer = {"  balsa member add n4=127.0.0.1:9084", "  balsa member add n5=10.0.0.5:9081 --learner"})
     static final class AddMember extends Change {
+        private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
+        private static final Pattern HAS_HOST_NAME = Pattern.compile("=[\\d.-]*\\p{Alpha}");
+
         @Parameters(paramLabel = "nN=HOST:PORT", description = "Id and Raft address of the new server.")
         private String server = "";
 
@@ -115,6 +131,13 @@ public final class MemberCommand {
                 names = "--learner",
                 description = "Keep the server as a non-voting learner until you run 'balsa member promote'.")
         private boolean learner;
+
+        @Override
+        BalsaClient open() {
+            return !hasTimeout() && HAS_HOST_NAME.matcher(server).find()
+                    ? options.builder().deadline(LOOKUP_TIMEOUT).build()
+                    : options.open();
+        }
 
         @Override
         ClusterStatus call(BalsaClient client) {
