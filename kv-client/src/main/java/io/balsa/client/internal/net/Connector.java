@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * none responds, because the server may have moved. Confined to the event loop.
  */
 final class Connector {
+    /** After this long, a slow lookup gives way to the addresses of the previous one. */
+    private static final long LOOKUP_WAIT_MILLIS = 500;
+
     /** The requester of a connection. Its methods are called on the event loop. */
     interface Caller {
         /** Returns whether the connection is no longer needed. */
@@ -140,14 +143,23 @@ final class Connector {
 
         void lookUp(boolean bypassCache) {
             hasBypassedCache = bypassCache;
+            Future<?> fallback = bypassCache || addresses.lastResolved().isEmpty()
+                    ? null
+                    : loop.schedule(
+                            () -> tryNext(addresses.lastResolved().iterator()),
+                            LOOKUP_WAIT_MILLIS,
+                            TimeUnit.MILLISECONDS);
             var unused = names.lookUp(endpoint.host(), bypassCache)
                     .whenCompleteAsync(
                             (found, unknown) -> {
                                 if (unknown != null && failure == null) {
                                     failure = unknown;
                                 }
-                                tryNext((found == null ? addresses.lastResolved() : addresses.resolved(found))
-                                        .iterator());
+                                List<InetAddress> next =
+                                        found == null ? addresses.lastResolved() : addresses.resolved(found);
+                                if (fallback == null || fallback.cancel(false)) {
+                                    tryNext(next.iterator());
+                                }
                             },
                             loop);
         }
