@@ -8,12 +8,16 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import io.balsa.logging.QuietLog;
+import io.balsa.logging.ServerLog;
 import io.balsa.platform.FileModes;
 import io.balsa.text.FileTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * created with the first entry. Thread-safe; recording does not wait for the write.
  */
 public final class AuditLog implements AutoCloseable {
+    private static final QuietLog WARNINGS = new QuietLog(ServerLog.LOG);
     private static final long FILE_BYTES_MAX = 10 << 20;
     private static final int OLD_FILES_MAX = 9;
     /** The queue size, enough for several batches in which every operation is denied. */
@@ -120,8 +125,36 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Creates files that only the server's user and group can read. A log collector can join the group. */
+    /**
+     * Creates files that only the server's user and group can read. A log collector can join the group. Reopens the file
+     * after another program has moved or deleted it.
+     */
     private static final class RestrictedFileAppender extends RollingFileAppender<AuditEntry> {
+        private @Nullable Object openKey;
+
+        @Override
+        protected void subAppend(AuditEntry entry) {
+            if (!Objects.equals(openKey, keyOf(getFile()))) {
+                try {
+                    openFile(getFile());
+                } catch (IOException denied) {
+                    WARNINGS.warn(
+                            getFile(),
+                            "cannot reopen the audit log, so its entries go to the moved or deleted file: " + denied);
+                }
+            }
+            super.subAppend(entry);
+        }
+
+        private static @Nullable Object keyOf(String name) {
+            try {
+                return Files.readAttributes(Path.of(name), BasicFileAttributes.class)
+                        .fileKey();
+            } catch (IOException missing) {
+                return null;
+            }
+        }
+
         @Override
         public void openFile(String name) throws IOException {
             Path path = Path.of(name).toAbsolutePath();
@@ -129,7 +162,9 @@ public final class AuditLog implements AutoCloseable {
                 Files.createDirectories(path.getParent());
                 Files.createFile(path, FileModes.initial(path, "rw-r-----"));
             }
+            Object key = keyOf(name); // Read first, so that a concurrent rotation causes another reopening.
             super.openFile(name);
+            openKey = key;
         }
     }
 

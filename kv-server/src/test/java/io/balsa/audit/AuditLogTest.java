@@ -18,7 +18,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AuditLogTest {
     @TempDir
@@ -112,5 +116,24 @@ class AuditLogTest {
         assertThat(link).isSymbolicLink();
         pipe.assertIsStillAPipe();
         assertThat(received.get()).asString(StandardCharsets.UTF_8).contains("piped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisabledOnOs(OS.WINDOWS)
+    void movedFileIsReopened(boolean isRecreated) throws IOException {
+        Path file = directory.resolve("audit.log");
+        Path moved = directory.resolve("moved");
+        try (AuditLog log = new AuditLog(file, "n1")) {
+            log.record(entry("before", 200));
+            await().until(() -> Files.size(file) > 0);
+            Files.move(file, moved);
+            if (isRecreated) {
+                Files.createFile(file);
+            }
+            log.record(entry("after", 200));
+        }
+        assertThat(moved).content().contains("before").doesNotContain("after");
+        assertThat(file).content().contains("after");
     }
 }
