@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.launch.ServerOptions;
 import io.balsa.launch.ServerRunner;
+import io.balsa.logging.LogQueue;
 import io.balsa.server.Host;
 import io.balsa.server.NativeHeap;
 import io.balsa.server.config.ServerConfig;
@@ -91,16 +92,18 @@ public final class InProcess implements AutoCloseable {
         Throwable failure;
         try {
             runner.start();
+            LogQueue.SERVER.flush();
             started.complete(true);
             failure = runner.awaitEnd();
         } catch (Throwable thrown) {
-            started.completeExceptionally(thrown);
             failure = thrown;
         }
         ending.countDown();
+        LogQueue.SERVER.release();
         if (failure == null) {
             ended.complete(true);
         } else {
+            started.completeExceptionally(failure);
             ended.completeExceptionally(failure);
         }
     }

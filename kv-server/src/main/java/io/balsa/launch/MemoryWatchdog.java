@@ -40,7 +40,7 @@ final class MemoryWatchdog {
     private final String thrashing = "the heap is so full that garbage collection takes nearly all the time";
     private final String directExhausted = "direct memory is exhausted";
 
-    private final OutOfMemoryExit exit;
+    private final FatalErrorExit exit;
     private final Runtime jvm = Runtime.getRuntime();
     private final GarbageCollectorMXBean[] collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
             // Concurrent collections do not pause the server.
@@ -77,7 +77,7 @@ final class MemoryWatchdog {
     private boolean directIsFull;
     private long directFullSinceNanos;
 
-    MemoryWatchdog(OutOfMemoryExit exit) {
+    MemoryWatchdog(FatalErrorExit exit) {
         this.exit = exit;
     }
 

@@ -3,6 +3,7 @@ package io.balsa.launch;
 import io.balsa.cli.settings.Settings;
 import io.balsa.health.ControlGroup;
 import io.balsa.health.OpenFileLimit;
+import io.balsa.logging.LogQueue;
 import io.balsa.logging.Logging;
 import io.balsa.server.Host;
 import io.balsa.server.check.ServiceUserCheck;
@@ -68,12 +69,13 @@ public final class ServerCommand implements Callable<Integer> {
         if (options.isCheckOnly()) {
             return print(withMemoryCheck(config, check(config)));
         }
-        StartupCheck.log(withMemoryCheck(config, withUnknownVariables(openFilesCheck())));
         ServerRunner run = new ServerRunner(config, process());
-        OutOfMemoryExit.install();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> ShutdownLimit.run(run::stop), "shutdown-limit"));
+        Logging.useQueue();
+        StartupCheck.log(withMemoryCheck(config, withUnknownVariables(openFilesCheck())));
+        FatalErrorExit.install();
         // Install the signal handlers on another thread, so that they do not delay startup.
         new Thread(() -> ShutdownSignals.exitWith(ServerRunner.EXIT_OK), "signals").start();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> ShutdownLimit.run(run::stop), "shutdown-limit"));
         return run.runUntilStopped();
     }
 
@@ -84,7 +86,13 @@ public final class ServerCommand implements Callable<Integer> {
         return new Host(
                 MemoryLimits.ofThisJvm().clientBudgetBytes(),
                 Logging.console(),
-                () -> jvm.halt(ServerRunner.EXIT_HALTED),
+                () -> {
+                    try {
+                        LogQueue.SERVER.flush();
+                    } finally {
+                        jvm.halt(ServerRunner.EXIT_HALTED);
+                    }
+                },
                 false);
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.launch;
 
+import io.balsa.logging.LogQueue;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,18 +12,16 @@ final class ShutdownLimit {
     /** Exceeds the waits for a successor and for requests in flight. The chart's preStop hook relies on this limit. */
     private static final Duration LIMIT = Duration.ofSeconds(25);
 
-    private static final Duration LOGGING_LIMIT = Duration.ofSeconds(1);
-
     private ShutdownLimit() {}
 
-    /** Runs {@code shutdown}, and halts the JVM unless it ends in time. */
+    /** Runs {@code shutdown} and flushes the log. Halts the JVM unless the shutdown ends in time. */
     static void run(Runnable shutdown) {
-        if (!endsWithin(LIMIT, shutdown)) {
-            // The log may be on the disk that hangs.
-            endsWithin(
-                    LOGGING_LIMIT,
-                    () -> LOG.error(
-                            "halted because the shutdown took more than {} s; check the disk", LIMIT.toSeconds()));
+        boolean hasEnded = endsWithin(LIMIT, shutdown);
+        if (!hasEnded) {
+            LOG.error("halted because the shutdown took more than {} s; check the disk", LIMIT.toSeconds());
+        }
+        LogQueue.SERVER.flush();
+        if (!hasEnded) {
             Runtime.getRuntime().halt(ServerRunner.EXIT_HALTED);
         }
     }

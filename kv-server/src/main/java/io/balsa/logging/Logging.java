@@ -18,6 +18,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures Logback, which loads this class as a service. A server logs to standard output, and a
@@ -58,6 +59,13 @@ public final class Logging extends ContextAwareBase implements Configurator {
      */
     public static PrintStream console() {
         return format == Format.JSON ? System.err : System.out;
+    }
+
+    /** Sends all later records through {@link LogQueue#SERVER}, which must be flushed before the process ends. */
+    public static void useQueue() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            QueuedAppender.wrapAll(context, hasConfigurationFile());
+        }
     }
 
     private static boolean hasConfigurationFile() {

@@ -75,14 +75,22 @@ final class SystemLog extends LegacyAbstractLogger {
             Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
         Level mapped = level == org.slf4j.event.Level.WARN ? Level.WARNING : Level.valueOf(level.name());
-        log(mapped, MessageFormatter.basicArrayFormat(pattern, arguments), thrown);
+        String message = MessageFormatter.basicArrayFormat(pattern, arguments);
+        String origin = Thread.currentThread().getName();
+        LogQueue.SERVER.add(() -> log(origin, mapped, message, thrown), mapped == Level.ERROR);
     }
 
     /**
-     * Writes a record. This method exists so that the JDK's default format, which prints the calling method, shows the
-     * short name "log".
+     * Writes a record under the name of the thread that logged it. The JDK's default format prints this method's name.
      */
-    private void log(Level level, String message, @Nullable Throwable thrown) {
-        target.log(level, message, thrown);
+    private void log(String origin, Level level, String message, @Nullable Throwable thrown) {
+        Thread writer = Thread.currentThread();
+        String own = writer.getName();
+        writer.setName(origin);
+        try {
+            target.log(level, message, thrown);
+        } finally {
+            writer.setName(own);
+        }
     }
 }

@@ -113,6 +113,16 @@ public final class Metrics implements AutoCloseable {
                 Long::doubleValue);
     }
 
+    /** Registers the counter of dropped log lines. Call it once. */
+    public void droppedLogLines(LongSupplier count) {
+        meters.total(
+                "balsa.log.dropped",
+                "Log lines dropped because the log did not accept them in time",
+                null,
+                count::getAsLong,
+                Long::doubleValue);
+    }
+
     /** Registers the gauge for ports that accept unauthenticated connections from other machines. */
     public void openPorts(IntSupplier ports) {
         meters.gauge(

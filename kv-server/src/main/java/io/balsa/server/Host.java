@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.logging.LogQueue;
 import java.io.PrintStream;
 
 /**
@@ -14,5 +15,10 @@ public record Host(long memoryBytes, PrintStream console, Runnable onFatalError,
     /** Returns the host of an embedded server, whose fatal errors do not halt the JVM. */
     public static Host embedded(long memoryBytes) {
         return new Host(memoryBytes, System.out, () -> {}, true);
+    }
+
+    /** Prints to the console without blocking. It usually shares its reader with the log. */
+    void print(String text) {
+        LogQueue.SERVER.add(() -> console.println(text), true);
     }
 }

@@ -13,6 +13,7 @@ import io.balsa.forward.ForwardingNode;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.lockhistory.LockHistory;
+import io.balsa.logging.LogQueue;
 import io.balsa.logging.ServerLog;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -218,6 +219,7 @@ public final class Server implements AutoCloseable {
                         config.store().space().quotaBytes(),
                         () -> spaceMonitor.spaceAlarm() != null);
         metrics.transport(peers::totals);
+        metrics.droppedLogLines(LogQueue.SERVER::dropped);
         metrics.openPorts(() -> exposure.ports(raftThread.access().isAuthEnabled()));
         metrics.watches(watches::size, watches::behind, watches::oldestRevision);
     }
@@ -419,7 +421,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void manageTokens() throws IOException {
-        OperatorToken token = new OperatorToken(raftThread, host.console(), this::audit, config.access());
+        OperatorToken token = new OperatorToken(raftThread, host::print, this::audit, config.access());
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(

@@ -113,6 +113,7 @@ final class MetricsPage {
             metrics.etcdCalls(() -> 0);
             metrics.watches(() -> 0, () -> 0, () -> 0);
             metrics.openPorts(() -> 0);
+            metrics.droppedLogLines(() -> 0);
             metrics.raft().vitals(() -> Vitals.INITIAL);
             return metrics.scrape(null).text();
         }

@@ -22,7 +22,6 @@ import io.balsa.server.config.ServerConfig;
 import io.balsa.text.TextFile;
 import io.balsa.tls.PrivateFile;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -48,7 +47,7 @@ public final class OperatorToken {
     private static final int CHARS_MIN = 32;
 
     private final Node node;
-    private final PrintStream console;
+    private final Consumer<String> console;
     private final Consumer<AuditEntry> audit;
     private final @Nullable Path file;
     private final boolean required;
@@ -74,7 +73,7 @@ public final class OperatorToken {
      *
      * @throws IOException if the file is unusable
      */
-    public OperatorToken(Node node, PrintStream console, Consumer<AuditEntry> audit, ServerConfig.Access access)
+    public OperatorToken(Node node, Consumer<String> console, Consumer<AuditEntry> audit, ServerConfig.Access access)
             throws IOException {
         this.node = node;
         this.console = console;
@@ -161,8 +160,8 @@ public final class OperatorToken {
 
     private void report(Access access) {
         if (generated != null && access.userOf(Tokens.credential(generated)) != null) {
-            console.println("Authentication is enabled. Save this operator token; it is shown once:");
-            console.println(generated);
+            console.accept("Authentication is enabled. Save this operator token; it is shown once:"
+                    + System.lineSeparator() + generated);
             generated = null;
         }
         String user = access.userOf(fromFile);

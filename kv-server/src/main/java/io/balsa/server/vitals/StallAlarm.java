@@ -7,7 +7,6 @@ import io.balsa.node.StallGuard;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.StallNotices;
 import io.vertx.core.Vertx;
-import java.util.concurrent.Executors;
 
 /** Tells the log, the other servers and the clients on Raft's event loop about a stall. Owned by another event loop. */
 public final class StallAlarm {
@@ -40,19 +39,17 @@ public final class StallAlarm {
         }
         if (stalledMillis > 0 && lastStalledMillis == 0) {
             nextNoticeMillis = 0;
-            log("{} is stuck: its Raft thread has been blocked for {} ms, probably by the disk", stalledMillis);
+            LOG.warn(
+                    "{} is stuck: its Raft thread has been blocked for {} ms, probably by the disk",
+                    self,
+                    stalledMillis);
         } else if (stalledMillis == 0 && lastStalledMillis > 0) {
-            log("{} has resumed after being stuck for {} ms", lastStalledMillis);
+            LOG.warn("{} has resumed after being stuck for {} ms", self, lastStalledMillis);
         }
         if (stalledMillis > nextNoticeMillis) {
             nextNoticeMillis = stalledMillis + NOTICE_MILLIS;
             reports.acceptingStallNotices().forEach(peer -> notices.send(vertx, peer, stalledMillis));
         }
         lastStalledMillis = stalledMillis;
-    }
-
-    /** Logs on a worker thread, because the log may be on the hung disk. */
-    private void log(String format, long millis) {
-        vertx.executeBlocking(Executors.callable(() -> LOG.warn(format, self, millis)), false);
     }
 }

@@ -46,7 +46,7 @@ class OperatorTokenTest {
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
         PrintStream out = new PrintStream(console, true, StandardCharsets.UTF_8);
-        return new OperatorToken(node, out, entry -> {}, new ServerConfig.Access(limited, file));
+        return new OperatorToken(node, out::println, entry -> {}, new ServerConfig.Access(limited, file));
     }
 
     private Path file(String text, Charset charset) throws IOException {

@@ -4,6 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.balsa.logging.LogQueue;
+import io.balsa.platform.ProgramFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -14,13 +16,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Halts a standalone server that has run out of memory. Netty, Vert.x and executors catch the error and continue, which
- * can leave a server that runs but does not respond. This class sees the errors that are logged or uncaught, and
- * {@link MemoryWatchdog} detects the rest. It changes the whole JVM, so an embedded server does not use it.
- * Thread-safe.
+ * Halts a standalone server that has run out of memory, or cannot load code after an update of its files. Netty, Vert.x
+ * and executors catch such errors and continue, which can leave a server that runs but does not respond. This class sees
+ * the errors that are logged or uncaught, and {@link MemoryWatchdog} detects the rest. It changes the whole JVM, so an
+ * embedded server does not use it. Thread-safe.
  */
-final class OutOfMemoryExit {
-    private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryExit.class);
+final class FatalErrorExit {
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorExit.class);
     private static final int RESERVE_BYTES = 256 << 10;
     private static final int CAUSES_MAX = 8;
 
@@ -30,6 +32,8 @@ final class OutOfMemoryExit {
     private final byte[] lastResort =
             "balsa: halted because the JVM is out of memory\n".getBytes(StandardCharsets.UTF_8);
     private final FileOutputStream standardError = new FileOutputStream(FileDescriptor.err);
+    private final ProgramFiles files = new ProgramFiles();
+    private final LogQueue log = LogQueue.SERVER;
     private final Runtime jvm = Runtime.getRuntime();
 
     /** Released before the error is logged, so that logging has some free memory. */
@@ -38,16 +42,16 @@ final class OutOfMemoryExit {
 
     private boolean exiting;
 
-    private OutOfMemoryExit() {}
+    private FatalErrorExit() {}
 
     static void install() {
-        OutOfMemoryExit exit = new OutOfMemoryExit();
+        FatalErrorExit exit = new FatalErrorExit();
         // Loads the classes that the checks and Runtime.halt need now, because loading them would fail once memory has
         // run out.
-        exit.check(new IllegalStateException());
+        exit.check(new IllegalStateException(), true);
         exit.jvm.removeShutdownHook(Thread.currentThread());
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
-            exit.check(failure);
+            exit.check(failure, true);
             LOG.error("uncaught error in thread {}", thread.getName(), failure);
         });
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {
@@ -58,12 +62,28 @@ final class OutOfMemoryExit {
         watchdog.start();
     }
 
-    private void check(@Nullable Throwable failure) {
+    /** @param isUnexpected false for debug output, in which libraries report the optional classes that they lack */
+    private void check(@Nullable Throwable failure, boolean isUnexpected) {
         Throwable cause = failure;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++, cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
                 exit(cause.getMessage(), failure);
+            } else if (isUnexpected && cause instanceof Error) {
+                String change = files.explain(cause);
+                if (change != null) {
+                    exitAfterUpdate(change);
+                }
             }
+        }
+    }
+
+    /** Logs no stack trace, because that needs further classes. */
+    private synchronized void exitAfterUpdate(String reason) {
+        try {
+            LOG.error("halted because {}. Restart the server", reason);
+            log.flush();
+        } finally {
+            jvm.halt(ServerRunner.EXIT_HALTED);
         }
     }
 
@@ -75,11 +95,23 @@ final class OutOfMemoryExit {
         exiting = true;
         reserve = null;
         try {
-            LOG.error(format, reason, failure);
-        } catch (RuntimeException | Error cannotLog) {
-            writeLastResort();
+            long dropped = log.dropped();
+            boolean isQueued = tryLog(reason, failure);
+            boolean isWritten = log.flush() && isQueued && log.dropped() == dropped;
+            if (!isWritten && !log.isWriting()) { // Standard error may hang along with the log.
+                writeLastResort();
+            }
         } finally {
             jvm.halt(ServerRunner.EXIT_HALTED);
+        }
+    }
+
+    private boolean tryLog(@Nullable String reason, @Nullable Throwable failure) {
+        try {
+            LOG.error(format, reason, failure);
+            return true;
+        } catch (RuntimeException | Error cannotLog) {
+            return false;
         }
     }
 
@@ -101,11 +133,12 @@ final class OutOfMemoryExit {
                 @Nullable String message,
                 @Nullable Object @Nullable [] arguments,
                 @Nullable Throwable failure) {
-            check(failure);
+            boolean isUnexpected = level.isGreaterOrEqual(Level.WARN);
+            check(failure, isUnexpected);
             if (arguments != null
                     && arguments.length > 0
                     && arguments[arguments.length - 1] instanceof Throwable last) {
-                check(last);
+                check(last, isUnexpected);
             }
             return FilterReply.NEUTRAL;
         }

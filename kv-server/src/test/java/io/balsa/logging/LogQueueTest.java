@@ -1,0 +1,63 @@
+package io.balsa.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class LogQueueTest {
+    private final Queue<String> written = new ConcurrentLinkedQueue<>();
+    private final LogQueue queue = new LogQueue(count -> written.add("dropped " + count));
+    private final Semaphore reader = new Semaphore(0);
+
+    @AfterEach
+    void close() {
+        reader.release();
+        queue.release();
+    }
+
+    @Test
+    void fullQueueDropsAndCountsLinesButKeepsAnError() {
+        queue.add(reader::acquireUninterruptibly, false);
+        List<String> lines = IntStream.range(1, LogQueue.CAPACITY)
+                .mapToObj(Integer::toString)
+                .toList();
+        lines.forEach(line -> queue.add(() -> written.add(line), false));
+        queue.add(() -> written.add("halted"), true);
+        assertThat(queue.dropped()).isEqualTo(LogQueue.RESERVED);
+
+        reader.release();
+        assertThat(queue.flush()).isTrue();
+        List<String> expected = new ArrayList<>(lines.subList(0, lines.size() - LogQueue.RESERVED));
+        expected.addAll(List.of("halted", "dropped " + LogQueue.RESERVED));
+        assertThat(List.copyOf(written)).isEqualTo(expected);
+    }
+
+    @Test
+    void waitsEndWhileTheLogHangs() {
+        queue.addAndWait(reader::acquireUninterruptibly, 1);
+        assertThat(queue.flush()).isFalse();
+        assertThat(queue.isWriting()).isTrue();
+    }
+
+    @Test
+    void linesAreWrittenAfterAFailureAndAfterARelease() {
+        queue.add(
+                () -> {
+                    throw new OutOfMemoryError();
+                },
+                false);
+        queue.add(() -> written.add("first"), false);
+        queue.release();
+        queue.add(() -> written.add("second"), false);
+        queue.flush();
+        assertThat(written).containsExactly("first", "second");
+        assertThat(queue.dropped()).isOne();
+    }
+}
