@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
@@ -44,6 +45,7 @@ public final class LeaderElection implements AutoCloseable {
     private final Thread thread;
     private final Lifecycle lifecycle;
     private final CampaignErrors errors;
+    private final BackgroundLog log = new BackgroundLog();
     /** Confined to the election thread. */
     private boolean hasWarnedOfShortTerm;
 
@@ -63,7 +65,7 @@ public final class LeaderElection implements AutoCloseable {
         }
         this.lock = lock;
         this.errors =
-                new CampaignErrors(leases::nowNanos, text -> leases.runCallback(() -> LOG.warning(lock + ": " + text)));
+                new CampaignErrors(leases::nowNanos, text -> leases.runCallback(() -> log(Level.WARNING, text, null)));
         this.isHealthy = check == null;
         HealthMonitor monitor = check == null
                 ? null
@@ -95,9 +97,13 @@ public final class LeaderElection implements AutoCloseable {
         notifyAll();
     }
 
+    private void log(Level level, String text, @Nullable Throwable failure) {
+        log.write(() -> LOG.logp(level, LOG.getName(), null, lock + ": " + text, failure));
+    }
+
     private void checkPassed() {
         if (updateHealth(null)) {
-            LOG.info(lock + ": the health check passed; joining the election");
+            log(Level.INFO, "the health check passed; joining the election", null);
         }
     }
 
@@ -105,7 +111,7 @@ public final class LeaderElection implements AutoCloseable {
         boolean isNew = updateHealth(reason);
         stepDown("the health check failed: " + reason);
         if (isNew) {
-            LOG.warning(lock + ": not a candidate until the health check passes: " + reason);
+            log(Level.WARNING, "not a candidate until the health check passes: " + reason, null);
         }
     }
 
@@ -178,7 +184,7 @@ public final class LeaderElection implements AutoCloseable {
         try {
             pause();
             withdraw();
-            LOG.log(Level.WARNING, lock + ": the candidate failed; rejoining the election", failure);
+            log(Level.WARNING, "the candidate failed; rejoining the election", failure);
         } catch (Throwable again) {
             // Probably still out of memory. The next iteration releases the lock.
         }
@@ -211,13 +217,16 @@ public final class LeaderElection implements AutoCloseable {
         boolean wasStopped = !won.isAlive();
         won.close();
         if (failure != null && !(wasStopped && isCausedByStop(failure))) {
-            LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
+            log(Level.WARNING, "the leader's task failed; resigning leadership", failure);
             pause(); // Lets other candidates go first, and avoids flooding the log.
         } else if (wasShort && !isClosed()) {
             if (!hasWarnedOfShortTerm) {
                 hasWarnedOfShortTerm = true;
-                LOG.warning(lock + ": the leader's task returned immediately, which resigns; pausing before rejoining."
-                        + " To stay the leader, keep the task running while held.isAlive()");
+                log(
+                        Level.WARNING,
+                        "the leader's task returned immediately, which resigns; pausing before rejoining."
+                                + " To stay the leader, keep the task running while held.isAlive()",
+                        null);
             }
             pause();
         }

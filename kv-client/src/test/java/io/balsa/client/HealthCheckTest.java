@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TransferQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -160,5 +161,23 @@ final class HealthCheckTest {
         assertThatIllegalArgumentException().isThrownBy(() -> scripted.interval(Duration.ZERO));
         assertThatIllegalArgumentException().isThrownBy(() -> scripted.timeout(INSTANT.negated()));
         assertThatIllegalArgumentException().isThrownBy(() -> scripted.failureThreshold(0));
+    }
+
+    @Test
+    void blockedLogDoesNotKeepAnUnhealthyLeader() throws Exception {
+        CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+        Logger log = Logger.getLogger(LeaderElection.class.getName());
+        log.setFilter(entry -> unblocked.join());
+        try {
+            LeaderElection election = client.elect("job", "", scripted.failureThreshold(1), this::work);
+            probes(false, true);
+            Held term = terms.take();
+            probes(false);
+            assertThat(term.isAlive()).isFalse();
+            election.close();
+        } finally {
+            unblocked.complete(false);
+            log.setFilter(null);
+        }
     }
 }

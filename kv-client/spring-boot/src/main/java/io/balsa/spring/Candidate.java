@@ -5,6 +5,7 @@ import io.balsa.client.DistributedLock;
 import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
+import io.balsa.client.internal.support.BackgroundLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ final class Candidate {
     private static final long POLL_MILLIS = 1_000;
     private static final long MEMORY_PAUSE_MILLIS = 250;
 
+    private final BackgroundLog background = new BackgroundLog();
     private final String name;
     private final ApplicationEventPublisher events;
     private final Runnable termBegan;
@@ -70,8 +72,8 @@ final class Candidate {
         }
         Runnable resign = () -> {
             if (last != null && !last.awaitIdle(gracePeriod)) {
-                LOG.warn("Interrupting the leader's tasks of election '" + name
-                        + "': they outlasted balsa.election.shutdown-grace-period");
+                background.write(() -> LOG.warn("Interrupting the leader's tasks of election '" + name
+                        + "': they outlasted balsa.election.shutdown-grace-period"));
             }
             election.close();
         };
@@ -96,7 +98,8 @@ final class Candidate {
         try {
             listeners.start();
             termBegan.run();
-            LOG.info("Became the leader of election '" + name + "' with fencing token " + held.fence());
+            background.write(
+                    () -> LOG.info("Became the leader of election '" + name + "' with fencing token " + held.fence()));
             awaitEnd(held);
         } finally {
             current.end();
@@ -111,10 +114,11 @@ final class Candidate {
         try {
             String reason = reason(ended.held());
             listeners.lost(reason);
-            LOG.info("No longer the leader of election '" + name + "': " + reason);
+            background.write(() -> LOG.info("No longer the leader of election '" + name + "': " + reason));
             while (!ended.awaitIdle(WARNING_INTERVAL)) {
-                LOG.warn("A task of election '" + name + "' is still running after it was interrupted. This instance"
-                        + " neither resigns nor rejoins the election until the task ends.");
+                background.write(() -> LOG.warn(
+                        "A task of election '" + name + "' is still running after it was interrupted. This instance"
+                                + " neither resigns nor rejoins the election until the task ends."));
             }
             listeners.await();
             return true;

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.spring.Blockage.Reason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ final class JobMonitor implements AutoCloseable {
     /** The number of polls for which a blockage has lasted, in the same role. */
     private record Streak(Reason reason, boolean leads, long polls) {}
 
+    private final BackgroundLog background = new BackgroundLog();
     private final JobRegistry registry;
     private final LeaderElections elections;
     private final AtomicBoolean started = new AtomicBoolean();
@@ -61,9 +63,9 @@ final class JobMonitor implements AutoCloseable {
         }
     }
 
-    private static void log(Throwable failure) {
+    private void log(Throwable failure) {
         try {
-            LOG.error("Cannot monitor the jobs", failure);
+            background.write(() -> LOG.error("Cannot monitor the jobs", failure));
         } catch (Throwable again) {
             // Memory is short, and the monitor must survive that.
         }
@@ -77,7 +79,7 @@ final class JobMonitor implements AutoCloseable {
                     new TimeoutException("in thread " + execution.thread().getName());
             location.setStackTrace(execution.thread().getStackTrace());
             elections.candidate(job.election()).ifPresent(candidate -> candidate.stepDown(reason));
-            LOG.warn("Stepping down, because " + reason, location);
+            background.write(() -> LOG.warn("Stepping down, because " + reason, location));
         }
     }
 
@@ -125,7 +127,8 @@ final class JobMonitor implements AutoCloseable {
         streaks.put(job, new Streak(reason, leads, polls));
         boolean warns = reason == Reason.UNSCHEDULED ? polls == 1 : polls % POLLS_PER_WARNING == 1;
         if (warns && !reason.isLoggedByClient()) {
-            LOG.warn("The " + job + " is blocked on this instance (" + reason.label() + "): " + blockage.explanation());
+            background.write(() -> LOG.warn(
+                    "The " + job + " is blocked on this instance (" + reason.label() + "): " + blockage.explanation()));
         }
         if (polls > 0) {
             job.setBlockage(blockage);

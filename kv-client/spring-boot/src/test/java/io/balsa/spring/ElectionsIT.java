@@ -5,6 +5,10 @@ import static io.balsa.spring.Instance.next;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.FenceLostException;
@@ -14,6 +18,7 @@ import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
@@ -101,6 +107,35 @@ class ElectionsIT {
                 assertThat(next(second.runs).fence()).isGreaterThan(fence);
                 assertThat(follower.nextEvent(LeadershipGainedEvent.class).election())
                         .isEqualTo(election);
+            }
+        }
+    }
+
+    @Test
+    void blockedLogDoesNotHideALoss() throws Exception {
+        CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+        Logger log = (Logger) LoggerFactory.getLogger(Candidate.class);
+        AppenderBase<ILoggingEvent> blocked = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                unblocked.join();
+            }
+        };
+        Jobs.Quick job = new Jobs.Quick();
+        Held first = cluster.client().lock(election).acquire(Duration.ofMinutes(1));
+        try (Instance instance = start(List.of(), job)) {
+            try {
+                blocked.start();
+                log.setLevel(Level.INFO);
+                log.addAppender(blocked);
+                first.close();
+                instance.nextEvent(LeadershipGainedEvent.class);
+                forceRelease(next(job.runs));
+                instance.nextEvent(LeadershipLostEvent.class);
+            } finally {
+                unblocked.complete(true);
+                log.detachAppender(blocked);
+                log.setLevel(null);
             }
         }
     }
