@@ -11,6 +11,7 @@ import io.balsa.launch.RestoreCommand;
 import io.balsa.launch.ServerCommand;
 import io.balsa.launch.ShrinkCommand;
 import io.balsa.logging.Logging;
+import io.balsa.platform.ChildProcesses;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class Main {
             return serve(Arrays.copyOfRange(args, 1, args.length));
         }
         Logging.forClientCommand();
+        ChildProcesses.avoidSpawnHelper();
         System.setOut(StandardOutput.ofProcess());
         return FastStartup.prepare(args, () -> Balsa.commandLine(LOCAL_COMMANDS, args))
                 .execute(args);

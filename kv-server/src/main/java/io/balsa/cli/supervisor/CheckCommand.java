@@ -21,6 +21,7 @@ public final class CheckCommand implements AutoCloseable {
             """;
 
     private static final int ERROR_BYTES_MAX = 200;
+    private static final int FAILED_STARTS_MAX = 3;
     private static final long POLL_MILLIS = 10;
 
     private final String command;
@@ -29,6 +30,8 @@ public final class CheckCommand implements AutoCloseable {
     // Guarded by this.
     private @Nullable Process running;
     private boolean isClosed;
+    private int failedStarts;
+    private String startFailure = "";
 
     public CheckCommand(String command) {
         this.command = command;
@@ -74,8 +77,24 @@ public final class CheckCommand implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(Posix.SHELL, "-c", SCRIPT, Posix.SHELL, command);
         new Environment(variables).applyTo(builder.environment());
         orphans.mark(builder.environment());
-        running = builder.start();
-        return running;
+        try {
+            synchronized (Spawner.START_LOCK) {
+                running = builder.start();
+            }
+            failedStarts = 0;
+            return running;
+        } catch (IOException failed) {
+            failedStarts++;
+            startFailure = String.valueOf(failed.getMessage());
+            throw failed;
+        }
+    }
+
+    /** Throws if the shell has repeatedly failed to start, which says nothing about the service's health. */
+    public synchronized void requireStartable() throws IOException {
+        if (failedStarts >= FAILED_STARTS_MAX) {
+            throw new IOException("cannot start the health check: " + startFailure);
+        }
     }
 
     private synchronized void kill() {

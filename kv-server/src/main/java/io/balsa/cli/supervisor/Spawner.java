@@ -4,12 +4,19 @@ import io.balsa.cli.support.ExitCodes;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import jnr.constants.platform.Errno;
 import jnr.ffi.Pointer;
 
 /** Starts processes with {@code posix_spawn}, because {@link ProcessBuilder} can neither set a process group nor pass descriptors. */
 final class Spawner {
+    /**
+     * Held while any process is started. {@link ProcessBuilder} opens a pipe, and waits until it is closed. If that
+     * happened after this class has listed the descriptors to close, the command would inherit the pipe and keep it open.
+     */
+    static final Object START_LOCK = new Object();
+
     private static final short SETPGROUP_AND_SETSIGMASK = 0x02 | 0x08;
     private static final int NEW_GROUP = 0;
     private static final int STDIN = 0;
@@ -32,10 +39,10 @@ final class Spawner {
 
     /** Starts the user's command in an existing process group and returns its pid. */
     int command(List<String> command, Environment environment, int group) throws StartException {
-        int result = spawn(command, environment.entries(), group, STDIN, descriptors.own());
+        int result = spawn(command, environment.entries(), group, STDIN, descriptors::own);
         if (result == -Errno.ENOEXEC.intValue()) {
             // Like execvp, run a script without a #! line in the shell.
-            result = spawn(shell("exec \"$@\"", "sh", command), environment.entries(), group, STDIN, descriptors.own());
+            result = spawn(shell("exec \"$@\"", "sh", command), environment.entries(), group, STDIN, descriptors::own);
         }
         return pid(
                 result,
@@ -50,7 +57,7 @@ final class Spawner {
                 Environment.encode("PATH=/usr/bin:/bin:" + System.getenv().getOrDefault("PATH", "/bin")),
                 Environment.encode("script=exec >/dev/null 2>&1\n" + script));
         int result = spawn(
-                shell("eval \"$script\"", name, arguments), environment, NEW_GROUP, lifeline[0], Descriptors.open());
+                shell("eval \"$script\"", name, arguments), environment, NEW_GROUP, lifeline[0], Descriptors::open);
         return pid(result, Posix.SHELL, ExitCodes.BALSA_FAILED);
     }
 
@@ -67,7 +74,15 @@ final class Spawner {
     }
 
     /** Returns the pid, or the negated error number. */
-    private int spawn(List<String> command, List<byte[]> environment, int group, int input, List<Integer> closed) {
+    private int spawn(
+            List<String> command, List<byte[]> environment, int group, int input, Supplier<List<Integer>> closed) {
+        synchronized (START_LOCK) {
+            return spawnClosing(command, environment, group, input, closed.get());
+        }
+    }
+
+    private int spawnClosing(
+            List<String> command, List<byte[]> environment, int group, int input, List<Integer> closed) {
         Pointer argv = strings(command.stream().map(Environment::encode).toList());
         Pointer envp = strings(environment);
         Pointer actions = posix.struct();
