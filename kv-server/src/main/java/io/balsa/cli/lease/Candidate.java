@@ -39,7 +39,7 @@ final class Candidate implements AutoCloseable {
     /** Joins the election in the background. {@code variables} are added to the check's environment. */
     Candidate(DistributedLock lock, CheckOptions options, Map<String, String> variables) {
         ELECTION_LOG.setFilter(entry -> {
-            messages.add(entry.getMessage() + (entry.getThrown() == null ? "" : ": " + entry.getThrown()));
+            messages.add(Messages.textOf(entry));
             return false;
         });
         String text = options.command();
@@ -69,10 +69,10 @@ final class Candidate implements AutoCloseable {
 
     /**
      * Rejoins the election after a previous term, and waits for leadership. Returns null if a signal asks this process
-     * to exit, and throws if the servers reject the candidate.
+     * to exit, and throws if the servers reject the candidate, or if its check cannot be started.
      */
     @Nullable
-    Held nextTerm(Supervisor supervisor, Consumer<String> report) throws InterruptedException {
+    Held nextTerm(Supervisor supervisor, Consumer<String> report) throws IOException, InterruptedException {
         if (lastTerm != null) {
             finishedTerms.release();
         }
@@ -86,6 +86,9 @@ final class Candidate implements AutoCloseable {
                 report.accept(messages.remove());
             }
             supervisor.reapOrphans();
+            if (term == null && check != null) {
+                check.requireStartable();
+            }
         }
         lastTerm = term;
         return term;

@@ -5,6 +5,7 @@ import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
+import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,13 +51,13 @@ public final class ElectCommand extends LockedCommand {
     }
 
     @Override
-    int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+    int run(DistributedLock lock, Supervisor supervisor) throws IOException, InterruptedException {
         try (Candidate candidate = new Candidate(lock, check, connectionVariables())) {
             return serveTerms(candidate, supervisor);
         }
     }
 
-    private int serveTerms(Candidate candidate, Supervisor supervisor) throws InterruptedException {
+    private int serveTerms(Candidate candidate, Supervisor supervisor) throws IOException, InterruptedException {
         long delayMillis = DELAY_MILLIS_MIN;
         while (supervisor.requestedExit().isEmpty()) {
             try (Held held = candidate.nextTerm(supervisor, this::printError)) {

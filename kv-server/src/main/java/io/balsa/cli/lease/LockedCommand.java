@@ -12,7 +12,8 @@ import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.platform.Platform;
-import java.io.PrintWriter;
+import io.balsa.platform.ProgramFiles;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -61,8 +62,12 @@ abstract class LockedCommand implements Callable<Integer> {
             description = "Value that identifies the holder to other clients, such as an address.")
     private String value = "";
 
+    private volatile boolean isProgramRunning;
+    private final ProgramFiles files = new ProgramFiles();
+    private @Nullable Messages messages;
+
     /** Acquires the lock and runs the command, possibly repeatedly. Returns the exit code. */
-    abstract int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException;
+    abstract int run(DistributedLock lock, Supervisor supervisor) throws IOException, InterruptedException;
 
     /**
      * Returns whether to exit with an error if the lock's holder cannot be looked up at startup. If false, the failure
@@ -77,15 +82,33 @@ abstract class LockedCommand implements Callable<Integer> {
     public final Integer call() throws InterruptedException {
         checkOptions();
         Platform.CURRENT.requireIntactArguments(command);
+        Messages output =
+                new Messages(Objects.requireNonNull(spec).commandLine().getErr());
+        messages = output;
+        // The messages are flushed first, because closing the supervisor may kill this process.
         try (Supervisor supervisor = new Supervisor(ttl, this::printError);
-                BalsaClient client =
-                        options.builder().followReplacement(!needsServers()).build()) {
+                output;
+                OverwriteExit overwriteExit = new OverwriteExit()) {
+            overwriteExit.start(files, output, () -> isProgramRunning);
+            return connectAndRun(supervisor);
+        }
+    }
+
+    private int connectAndRun(Supervisor supervisor) throws InterruptedException {
+        try (BalsaClient client =
+                options.builder().followReplacement(!needsServers()).build()) {
             DistributedLock lock = client.lock(name).ttl(ttl).value(value);
             printHolder(lock);
             return run(lock, supervisor);
-        } catch (BalsaException failure) {
+        } catch (BalsaException | IOException failure) {
             printError(failure.getMessage());
             return ExitCodes.BALSA_FAILED;
+        } catch (Error failure) {
+            String change = files.explain(failure);
+            if (change != null) {
+                OverwriteExit.halt(Objects.requireNonNull(messages), change);
+            }
+            throw failure;
         }
     }
 
@@ -103,8 +126,7 @@ abstract class LockedCommand implements Callable<Integer> {
     }
 
     final void printError(@Nullable String message) {
-        PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-        err.println("balsa: " + ExitCodes.oneLine(message));
+        Objects.requireNonNull(messages).print(message);
     }
 
     /** Returns the environment variables with which a child process reaches the same cluster. */
@@ -120,6 +142,11 @@ abstract class LockedCommand implements Callable<Integer> {
         Map<String, String> variables = new HashMap<>(connectionVariables());
         variables.put(FenceOptions.LOCK, held.name());
         variables.put(FenceOptions.FENCE, Long.toString(held.fence()));
-        return supervisor.run(command, variables, held, leftovers);
+        isProgramRunning = true;
+        try {
+            return supervisor.run(command, variables, held, leftovers);
+        } finally {
+            isProgramRunning = false;
+        }
     }
 }

@@ -21,6 +21,11 @@ interface Job extends AutoCloseable {
      */
     boolean extend(long expiry);
 
+    /** Returns why {@link #extend} has failed although the lease is alive. */
+    default String extensionFailure() {
+        return "the lock was not renewed in time";
+    }
+
     /** Passes on a signal that this process received. */
     void forward(Signal signal);
 

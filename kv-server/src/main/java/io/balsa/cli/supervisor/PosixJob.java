@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import jnr.constants.platform.Signal;
+import org.jspecify.annotations.Nullable;
 
 /** A job in its own process group, guarded by a {@link Watchdog}. It reaps all children of this process, as an init process must. */
 final class PosixJob implements Job {
@@ -44,6 +45,8 @@ final class PosixJob implements Job {
      * before the command starts. 0 once it is reaped.
      */
     private int groupLeader;
+
+    private @Nullable String watchdogFailure;
 
     private int pid;
     private OptionalInt exitCode = OptionalInt.empty();
@@ -148,14 +151,21 @@ final class PosixJob implements Job {
         return true;
     }
 
+    @Override
+    public String extensionFailure() {
+        return watchdogFailure == null ? Job.super.extensionFailure() : watchdogFailure;
+    }
+
     private void rearm(long expiry, boolean isTerminated) {
         try {
             Set<Integer> alive = groups.alive(true);
             if (!alive.isEmpty()) {
                 watchdog.arm(alive, expiry, isTerminated);
+                watchdogFailure = null;
             }
         } catch (StartException outOfProcesses) {
             // The previous watchdog keeps its deadline, and the next call of extend() tries again.
+            watchdogFailure = "the watchdog could not be restarted: " + outOfProcesses.getMessage();
         }
     }
 

@@ -166,7 +166,7 @@ public final class Supervisor implements AutoCloseable {
             }
             signals.forwardTo(job, STOP_POLL_MILLIS);
         }
-        String cause = causeOfLoss(lease);
+        String cause = causeOfLoss(job, lease);
         job.print(() -> report.accept("cause: " + cause));
     }
 
@@ -174,9 +174,9 @@ public final class Supervisor implements AutoCloseable {
      * Returns why the lease was lost. The client reports the cause asynchronously, so it may not be available yet if
      * the watchdog noticed the expiry first.
      */
-    private static String causeOfLoss(Lease lease) {
+    private static String causeOfLoss(Job job, Lease lease) {
         return lease.isAlive()
-                ? "the lock was not renewed in time"
+                ? job.extensionFailure()
                 : lease.lost()
                         .copy()
                         .completeOnTimeout("unknown", CAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS)

@@ -1,0 +1,59 @@
+package io.balsa.cli.lease;
+
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.BalsaClient;
+import io.balsa.logging.LogQueue;
+import java.io.PrintWriter;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints the messages of {@code lock} and {@code elect}, and their client's warnings. The supervised program shares
+ * standard error and may fill it, so no caller waits for long. Thread-safe.
+ */
+final class Messages implements AutoCloseable {
+    private static final Logger CLIENT_LOG = Logger.getLogger(BalsaClient.class.getName());
+    /** Normally keeps a message in order with the program's output, and within the time that it may use the terminal. */
+    private static final long WAIT_MILLIS = 100;
+
+    private final PrintWriter err;
+    private final LogQueue queue;
+
+    Messages(PrintWriter err) {
+        this.err = err;
+        this.queue =
+                new LogQueue(count -> err.println("balsa: dropped " + count + " messages that were not read in time"));
+        CLIENT_LOG.setFilter(entry -> {
+            queue.add(line(textOf(entry)), false);
+            return false;
+        });
+    }
+
+    static String textOf(LogRecord entry) {
+        return entry.getMessage() + (entry.getThrown() == null ? "" : ": " + entry.getThrown());
+    }
+
+    /** Ensures that printing needs nothing more from the jar. */
+    void loadClasses() {
+        var unused = line("");
+        queue.add(() -> {}, false);
+        queue.release();
+    }
+
+    void print(@Nullable String message) {
+        queue.addAndWait(line(message), WAIT_MILLIS);
+    }
+
+    private Runnable line(@Nullable String message) {
+        String text = "balsa: " + ExitCodes.oneLine(message);
+        return () -> err.println(text);
+    }
+
+    /** Writes the remaining messages, if standard error is being read. */
+    @Override
+    public void close() {
+        CLIENT_LOG.setFilter(null);
+        queue.release();
+    }
+}

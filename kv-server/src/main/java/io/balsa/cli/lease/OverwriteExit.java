@@ -1,0 +1,53 @@
+package io.balsa.cli.lease;
+
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.platform.ProgramFiles;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Halts {@code lock} or {@code elect} once its jar has been overwritten and no program is running. Without its classes,
+ * the client would retry forever, and could not even be closed.
+ */
+final class OverwriteExit implements AutoCloseable {
+    private static final long INTERVAL_SECONDS = 2;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    void start(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
+        Thread thread = new Thread(() -> watch(files, messages, isProgramRunning), "balsa-files");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void watch(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
+        messages.loadClasses();
+        try {
+            // Waits for a second finding, so that a regular exit can return the program's code.
+            String previous = null;
+            while (!closed.await(INTERVAL_SECONDS, TimeUnit.SECONDS)) {
+                String overwrite = isProgramRunning.getAsBoolean() ? null : files.overwrite();
+                if (overwrite != null && previous != null) {
+                    halt(messages, overwrite);
+                }
+                previous = overwrite;
+            }
+        } catch (InterruptedException exiting) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    static void halt(Messages messages, String reason) {
+        try (messages) {
+            messages.print(reason);
+        } finally {
+            Runtime.getRuntime().halt(ExitCodes.BALSA_FAILED);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}
