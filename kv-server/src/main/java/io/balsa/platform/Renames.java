@@ -2,6 +2,7 @@ package io.balsa.platform;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,7 +32,11 @@ public final class Renames {
             try {
                 rename.run();
                 return;
-            } catch (AccessDeniedException inUse) {
+            } catch (FileSystemException failed) {
+                // A sharing violation has no subclass of its own.
+                if (!(failed instanceof AccessDeniedException) && failed.getClass() != FileSystemException.class) {
+                    throw failed;
+                }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }

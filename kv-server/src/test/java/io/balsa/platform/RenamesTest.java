@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +36,11 @@ final class RenamesTest {
     void otherFailuresAreNotRetried() {
         assertThatThrownBy(() -> Renames.retry(5, failingTwice(new NoSuchFileException("f"))))
                 .isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void sharingViolationIsRetried() throws IOException {
+        Renames.retry(5, failingTwice(new FileSystemException("f", "g", "it is being used by another process")));
+        assertThat(attempts).isEqualTo(3);
     }
 }
