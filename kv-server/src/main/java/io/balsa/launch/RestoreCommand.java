@@ -11,6 +11,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.NodeId;
+import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.snapshot.SnapshotDecoder;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.RestoreTarget;
@@ -154,6 +155,8 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         revisions.report(out, firstRevision);
         advice.ifPresent(out::println);
+        ServiceUserCheck.ownerWarning(dataDirectory)
+                .ifPresent(spec.commandLine().getErr()::println);
         cluster.printStartInstructions(out, node, dataDirectory);
     }
 

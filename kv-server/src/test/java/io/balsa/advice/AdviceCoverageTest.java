@@ -33,6 +33,9 @@ final class AdviceCoverageTest {
     /** Mentions that describe the cause of a finding, and are not advice. */
     private static final List<String> CAUSES = List.of("ServerChecks: balsa access off");
 
+    /** Advice that needs processes of two users. The case {@code restore_as_root} of the maintenance step follows it. */
+    private static final List<String> FOLLOWED_IN_CI = List.of("ServiceUserCheck: chown", "StartupCheck: chown");
+
     @Test
     void everyCommandInAFindingIsFollowedByATest() throws IOException {
         Stream<String> followed = Stream.of(
@@ -47,7 +50,8 @@ final class AdviceCoverageTest {
         assertThat(mentions())
                 .as("commands in findings; each needs a test that runs it and is annotated with @Follows")
                 .containsExactlyInAnyOrderElementsOf(
-                        Stream.concat(followed, CAUSES.stream()).toList());
+                        Stream.concat(followed, Stream.concat(CAUSES.stream(), FOLLOWED_IN_CI.stream()))
+                                .toList());
     }
 
     private static List<String> mentions() throws IOException {

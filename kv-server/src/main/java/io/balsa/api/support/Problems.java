@@ -178,7 +178,10 @@ public final class Problems {
         return switch (refusal) {
             case NOT_LEADER ->
                 leader != null && leaderUrl != null
-                        ? retryable(NOT_LEADER, leader + " is the leader; send the request to " + leaderUrl, leader)
+                        ? retryable(
+                                NOT_LEADER,
+                                leader + " is the leader; send the request to " + leaderUrl + " or add ?forward",
+                                leader)
                         : retryable(
                                 NO_LEADER,
                                 "this server is not the leader and does not know the leader's address",

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa lock backup --value \"$(hostname)\" -- pg_dump -f /backup/all.sql",
-            "  balsa lock nightly --wait 1s -- ./report  # skip if the lock is held",
+            "  balsa lock cleanup --wait 1s -- ./cleanup  # skip while it runs elsewhere",
             "",
             "Exit codes: the exit code of the command, or 123 lock lost, 124 lock"
                     + " not acquired within --wait, 125 Balsa error, 126 command not"

@@ -55,8 +55,10 @@ final class ConsulFormat {
         byte[] value = null;
         String flags = null;
         boolean hasSession = false;
+        boolean hasEncoding = false;
         InvalidFileException notBase64 = null;
         for (String name = in.nextField(); name != null; name = in.nextField()) {
+            hasEncoding |= name.equals("encoding");
             omitsSessions |= name.equals("flags");
             switch (name) {
                 case "key", "Key" -> key = in.utf8();
@@ -74,9 +76,13 @@ final class ConsulFormat {
             }
         }
         if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
-            throw new InvalidFileException(position
-                    + ": expected one object per line, not a JSON array; convert the file with: jq -c '.[]' FILE."
-                    + " Values are read as plain text, unless their object has \"encoding\":\"base64\"");
+            throw new InvalidFileException(
+                    position
+                            + ": expected one object per line, not a JSON array; convert the file with: jq -c '.[]' FILE."
+                            + " Values are read as plain text, unless their object has \"encoding\":\"base64\""
+                            + (value == null || hasEncoding
+                                    ? ""
+                                    : ". For Consul's base64 values, add the missing flags instead: jq 'map({flags: 0} + .)' FILE"));
         }
         if (notBase64 != null) {
             throw notBase64;

@@ -1,5 +1,6 @@
 package io.balsa.server.check;
 
+import io.balsa.logging.ShellWords;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,22 @@ public final class ServiceUserCheck {
                         "Run 'chown " + user + " " + file + "', or repeat this check as the server's user.");
             }
         }
+    }
+
+    /** Returns a warning if root has created a store in another user's directory, or in a new subdirectory of it. */
+    public static Optional<String> ownerWarning(Path dataDirectory) {
+        if ("root".equals(System.getProperty("user.name"))) {
+            for (Path path = dataDirectory.toAbsolutePath(); path != null; path = path.getParent()) {
+                PosixFileAttributes directory = attributes(path);
+                String user = directory == null ? "root" : directory.owner().getName();
+                if (!user.equals("root")) {
+                    return Optional.of(
+                            "Warning: the new files belong to root. If the server runs as " + user + ", first run: "
+                                    + ShellWords.command("chown", "-R", user + ":", dataDirectory.toString()));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean isReadable(PosixFileAttributes file, PosixFileAttributes user) {

@@ -3,6 +3,7 @@ package io.balsa.server.check;
 import static io.balsa.logging.ServerLog.LOG;
 
 import io.balsa.http.HttpConfig;
+import io.balsa.logging.ShellWords;
 import io.balsa.node.StorageException;
 import io.balsa.node.loop.Compaction;
 import io.balsa.server.auth.OperatorToken;
@@ -89,6 +90,7 @@ public final class StartupCheck {
             return;
         }
         String problem = writeProblem(path, true);
+        boolean isDirectoryWritable = problem == null;
         for (String file : List.of("lock", "log/data.mdb", "state/data.mdb")) {
             problem = problem != null ? problem : writeProblem(path.resolve(file), false);
         }
@@ -97,7 +99,12 @@ public final class StartupCheck {
                     "data-not-writable",
                     "--data-dir",
                     problem,
-                    "Run this as the server's user, and choose a directory that this user owns. " + SANDBOX_ADVICE);
+                    isDirectoryWritable
+                            ? "Run this as the server's user. If another user restored or copied the files, run as root: "
+                                    + ShellWords.command(
+                                            "chown", "-R", System.getProperty("user.name") + ":", path.toString())
+                            : "Run this as the server's user, and choose a directory that this user owns. "
+                                    + SANDBOX_ADVICE);
             return;
         }
         try {

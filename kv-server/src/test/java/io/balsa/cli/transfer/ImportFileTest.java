@@ -187,7 +187,7 @@ final class ImportFileTest {
                 """)).containsOnlyKeys("stays");
         assertThat(String.join("\n", warnings))
                 .contains("skipping 3 keys with a lease", "flags; the file has them on 1 key", "omits sessions");
-        assertRejected("[{\"key\":\"a\",\"value\":\"blue\"}]", "one object per line");
+        assertRejected("[{\"key\":\"a\",\"value\":\"blue\"}]", "one object per line", "jq 'map({flags: 0} + .)'");
     }
 
     @ParameterizedTest
