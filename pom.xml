@@ -691,7 +691,6 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- All tests, except those tagged "on-demand", which run only if -Dtest names them. -->
     <!-- Only the exhaustive variants of the default tests. CI runs them for every change. -->
     <profile>
       <id>extended</id>
@@ -700,6 +699,7 @@
         <balsa.clojureTests>extended</balsa.clojureTests>
       </properties>
     </profile>
+    <!-- All tests, except those tagged "on-demand", which run only if -Dtest names them. -->
     <profile>
       <id>full</id>
       <properties>
