@@ -43,7 +43,8 @@ public final class CrossSiteGuard {
     }
 
     private static String mediaType(@Nullable String contentType) {
-        if (contentType == null) {
+        // A list of types has no single meaning.
+        if (contentType == null || contentType.indexOf(',') >= 0) {
             return "";
         }
         int parameters = contentType.indexOf(';');
