@@ -207,16 +207,19 @@ final class Invocation<T> {
     /** Prevents further attempts, and records what the call was waiting for. */
     private void stopAttempts() {
         OpenAttempt unanswered;
+        List<OpenAttempt> earlier;
         synchronized (this) {
             if (phase == Phase.SEARCHING_LEADER) {
                 shared.leaderSearch.report(attempts);
             }
             enter(Phase.ENDED);
             unanswered = current;
+            earlier = List.copyOf(overdue);
         }
         if (unanswered != null) {
             abandon(unanswered, "no response yet");
         }
+        earlier.forEach(attempt -> attempt.exchange.abort()); // One that is still connecting was not applied.
     }
 
     /** Moves to the next phase, and returns whether the call is still running. */
@@ -484,15 +487,12 @@ final class Invocation<T> {
 
     /** Returns whether a retry would only lose the attempt's position in a queue, or compete with it for the link. */
     private boolean wouldRetryHurt(OpenAttempt late, long waitedNanos) {
-        if (!late.exchange.maybeSent()) {
-            return !endpoints.hasSeveral()
-                    || endpoints.nanosSinceResponse(late.endpoint(), shared.timer.nanoTime()) < waitedNanos / 2;
-        }
         HttpTransport.Transfer transfer = late.exchange.transfer();
-        synchronized (this) {
-            return transfer == HttpTransport.Transfer.ADVANCING
-                    || (transfer == HttpTransport.Transfer.LARGE && !overdue.isEmpty());
+        if (late.exchange.maybeSent() || transfer == HttpTransport.Transfer.CONNECTING) {
+            return transfer == HttpTransport.Transfer.ADVANCING;
         }
+        return !endpoints.hasSeveral()
+                || endpoints.nanosSinceResponse(late.endpoint(), shared.timer.nanoTime()) < waitedNanos / 2;
     }
 
     private synchronized boolean isRepeatable() {
@@ -511,15 +511,16 @@ final class Invocation<T> {
      * @return the next step, or null if the attempt is not the current one
      */
     private @Nullable Step abandon(OpenAttempt late, String why) {
-        boolean staysOpen = late.exchange.maybeSent();
+        HttpTransport.Transfer transfer = late.exchange.transfer();
+        boolean staysOpen =
+                late.exchange.maybeSent() || (transfer == HttpTransport.Transfer.CONNECTING && !operation.isRenewal());
+        int overdueMax = operation.isRenewal() || transfer == HttpTransport.Transfer.LARGE ? 1 : OVERDUE_MAX;
         synchronized (this) {
             if (!isCurrent(late)) {
                 return null;
             }
             current = null;
-            staysOpen &= enter(Phase.DECIDING)
-                    && fate.isRepeatable()
-                    && overdue.size() < (operation.isRenewal() ? 1 : OVERDUE_MAX);
+            staysOpen &= enter(Phase.DECIDING) && fate.isRepeatable() && overdue.size() < overdueMax;
             markEndpointFailed(late.endpoint());
             attempts.addAbandoned(late.endpoint(), why);
             if (staysOpen) {

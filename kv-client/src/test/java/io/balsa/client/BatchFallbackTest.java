@@ -94,6 +94,18 @@ final class BatchFallbackTest {
     }
 
     @Test
+    void writesWithoutIdsShareOnlySmallBatchesAfterAProxysSizeLimit() {
+        try (ScriptedCalls client = ScriptedCalls.warm(false)) {
+            assertThat(threePuts(client, format -> format.equals("binary") ? Response.html(413) : NO_RESULTS))
+                    .endsWith("binary");
+            String large = "k".repeat(1_000);
+            puts.addAll(List.of(client.put("k"), client.put(large), client.put(large)));
+            client.next("/v1/kv/k").respond(Response.written(57));
+            assertThat(format(client.next("/v1/"))).isEqualTo("single");
+        }
+    }
+
+    @Test
     void olderServersRejectionAllowsARetryWithoutAnId() {
         Response rejection = Response.problem(400, "bad_request", "not_applied", false);
         try (ScriptedCalls client = ScriptedCalls.warm(false)) {

@@ -55,6 +55,11 @@ final class FakeServer implements AutoCloseable {
             return target.equals("/v1/status");
         }
 
+        /** Returns whether this is the request that examines a slow or failed status query. */
+        boolean isProbe() {
+            return target.endsWith("?probe");
+        }
+
         boolean isEmptyBatch() {
             return body.equals("#BB1\0\0\0\0") || body.equals("{\"operations\":[]}");
         }
@@ -154,7 +159,7 @@ final class FakeServer implements AutoCloseable {
     /** Returns the requests except status queries, which the client sends whenever a call happens to be slow. */
     List<Request> calls() {
         return requests.stream()
-                .filter(request -> !request.isStatus() && !request.isEmptyBatch())
+                .filter(request -> !request.isStatus() && !request.isProbe() && !request.isEmptyBatch())
                 .toList();
     }
 
@@ -172,6 +177,9 @@ final class FakeServer implements AutoCloseable {
         }
         if (!scriptsEverything && request.isEmptyBatch()) {
             return Response.json(200, "{\"results\":[]}");
+        }
+        if (!scriptsEverything && request.isProbe()) {
+            return Response.problem(400, "bad_request", "not_applied", false);
         }
         requests.add(request);
         return script.respond(request);

@@ -9,11 +9,16 @@ import io.balsa.client.internal.call.BatchLane;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.ServerReport;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +67,7 @@ final class SlowAttemptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 200, 404, 502})
+    @ValueSource(ints = {0, 200, 404, 413, 502})
     void lateFailureLeavesTheCallToItsRetry(int status) {
         var put = client.put("k");
         client.advanceMillis(2_400);
@@ -74,8 +79,8 @@ final class SlowAttemptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ADVANCING, 1", "LARGE, 2", "SMALL, 4"})
-    void copiesDoNotFillASlowLink(HttpTransport.Transfer transfer, int expected) {
+    @CsvSource({"ADVANCING, 1", "LARGE, 2", "SMALL, 3"})
+    void copiesDoNotFillASlowLink(HttpTransport.Transfer transfer, int open) {
         var put = client.put("k");
         List<Sent> attempts = new ArrayList<>();
         for (int millis = 0; millis < 3_700; millis += 100) {
@@ -83,9 +88,12 @@ final class SlowAttemptTest {
             attempts.forEach(attempt -> attempt.transfer = transfer);
             client.advanceMillis(100);
         }
+        assertThat(attempts)
+                .hasSize(open == 1 ? 1 : 4)
+                .filteredOn(attempt -> !attempt.reply().isDone())
+                .hasSize(open);
         attempts.get(0).respond(Response.written(57));
         assertThat(put).isCompleted();
-        assertThat(attempts).hasSize(expected);
     }
 
     @Test
@@ -94,6 +102,46 @@ final class SlowAttemptTest {
         client.advanceMillis(520);
         client.rest().get(1).respond(Response.written(57));
         assertThat(put).isCompleted();
+    }
+
+    @Test
+    void stalledHandshakeIsRetriedAndWasNotApplied() throws Exception {
+        ManualClock clock = new ManualClock();
+        try (ServerSocket hole = FakeServer.blackHole();
+                BalsaClient secure =
+                        clock.client("https://127.0.0.1:" + hole.getLocalPort()).build()) {
+            hole.setSoTimeout(20_000);
+            var put = secure.putAsync("k", "v", CallOption.idempotencyKey("own"));
+            try (Socket first = hole.accept()) {
+                clock.advance(Duration.ofSeconds(3));
+                clock.advance(clock.awaitBackoff());
+                try (Socket second = hole.accept()) {
+                    assertThat(second.getPort()).isNotEqualTo(first.getPort());
+                    clock.advance(Duration.ofSeconds(3));
+                    BatchFixture.failure(NotAppliedException.class, put);
+                }
+            }
+        }
+    }
+
+    @Test
+    void everyOverdueRequestFreesItsSlotInThePool() throws Exception {
+        ManualClock clock = new ManualClock();
+        AtomicInteger requests = new AtomicInteger();
+        try (FakeServer server = new FakeServer(request -> {
+                    new CountDownLatch(requests.incrementAndGet() % 2).await();
+                    return Response.found("k", "v", 1);
+                });
+                BalsaClient limited =
+                        clock.client(server.url()).connectionsPerEndpointMax(1).build()) {
+            for (int hung : List.of(1, 3)) {
+                var get = limited.getAsync("k");
+                Await.until(() -> requests.get() == hung);
+                clock.advance(Duration.ofSeconds(3));
+                clock.advance(clock.awaitBackoff());
+                assertThat(get.get(20, TimeUnit.SECONDS)).isPresent();
+            }
+        }
     }
 
     @Test
@@ -139,6 +187,8 @@ final class SlowAttemptTest {
 
         sent.get(1).respond(Response.html(502));
         assertThat(client.rest()).hasSize(1);
+        client.advanceMillis(121_000);
+        assertThat(client.rest()).as("overdue batches do not count").isNotEmpty();
     }
 
     @Test

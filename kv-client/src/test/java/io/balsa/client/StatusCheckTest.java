@@ -101,7 +101,7 @@ final class StatusCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 502})
+    @ValueSource(ints = {0, 429, 502})
     void writeWaitsForTheEndOfAnOutage(int status) {
         assertThat(client.put("k")).isNotDone();
         for (int round = 0; round < 6; round++) {
@@ -115,11 +115,12 @@ final class StatusCheckTest {
 
     @Test
     void slowStatusDelaysAWriteByAQuarterOfItsDeadline() {
+        assertThat(client.put("k", CallOption.deadline(Duration.ofMinutes(1)))).isNotDone();
         assertThat(client.put("k", CallOption.deadline(Duration.ofSeconds(2)))).isNotDone();
         client.advanceMillis(490);
         assertThat(client.rest()).hasSize(1);
         client.advanceMillis(10);
-        assertThat(client.next(PUT).id()).isEqualTo("1@0");
+        assertThat(client.next("/v1/batch").body).contains("put");
     }
 
     @ParameterizedTest
@@ -129,6 +130,33 @@ final class StatusCheckTest {
         client.advanceMillis(1_200);
         client.rest().get(winner).respond(OFFER);
         assertThat(client.next(PUT).id()).isEqualTo("1@7");
+    }
+
+    @Test
+    void writeWithALongDeadlineOutwaitsAHungServer() {
+        assertThat(client.put("k", CallOption.deadline(Duration.ofMinutes(1)))).isNotDone();
+        client.advanceMillis(10_500);
+        List<Sent> queries = client.rest();
+        assertThat(queries).hasSize(12).allMatch(sent -> sent.request.method().equals("GET"));
+        queries.get(11).respond(OFFER);
+        assertThat(client.next(PUT).id()).isEqualTo("1@7");
+    }
+
+    @Test
+    void writeDoesNotWaitLongIfOnlyTheStatusHangs() {
+        assertThat(client.put("k", CallOption.deadline(Duration.ofMinutes(1)))).isNotDone();
+        client.advanceMillis(1_000);
+        client.rest().get(2).respond(FROM_BALSA);
+        client.advanceMillis(1_000);
+        assertThat(client.rest()).extracting(Sent::id).contains("1@0");
+    }
+
+    @Test
+    void gatewayThatPassesOnlyPostsGetsTheWrite() {
+        assertThat(client.put("k")).isNotDone();
+        client.next(STATUS).respond(Response.html(403));
+        client.next(PROBE).respond(Response.drop());
+        assertThat(client.next(PUT).id()).isEqualTo("1@0");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.net;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
@@ -66,7 +67,13 @@ final class ConnectionPool {
 
     /** Closes the exchange's connection, unless the exchange has already released it. */
     void abandon(NettyExchange exchange) {
-        avoidAddressOf(exchange, Connection::close);
+        avoidAddressOf(exchange, carrier -> {
+            if (exchange.transfer() == HttpTransport.Transfer.LARGE
+                    && carrier.channel().isActive()) {
+                carrier.channel().config().setOption(ChannelOption.SO_LINGER, 0); // Drops the rest of the upload.
+            }
+            carrier.close();
+        });
     }
 
     /** Frees the exchange's slot, so that requests to a hung server cannot block their own retries. */
@@ -134,6 +141,7 @@ final class ConnectionPool {
             busy.add(next);
             Connection ready = newestIdle();
             if (ready == null) {
+                next.connecting();
                 connector.connect(new Waiting(next));
             } else if (!ready.send(next)) {
                 idle.addFirst(ready);

@@ -171,6 +171,8 @@ public interface HttpTransport extends AutoCloseable {
 
     /** How much of the link an unfinished exchange uses. */
     enum Transfer {
+        /** A new connection is being opened for it. */
+        CONNECTING,
         SMALL,
         /** The request is large, and buffers may hide its progress. */
         LARGE,

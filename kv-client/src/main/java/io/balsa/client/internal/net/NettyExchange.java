@@ -21,6 +21,7 @@ final class NettyExchange implements HttpTransport.Exchange {
     // Guarded by this.
     private boolean maybeSent;
     private @Nullable String abortReason;
+    private boolean isConnecting;
     private boolean isLarge;
     private long sentAtNanos;
     private long advancedAtNanos;
@@ -66,6 +67,10 @@ final class NettyExchange implements HttpTransport.Exchange {
         return null;
     }
 
+    synchronized void connecting() {
+        isConnecting = true;
+    }
+
     /** Records that a part of a body was written or read. */
     synchronized void advanced() {
         advancedAtNanos = System.nanoTime();
@@ -73,6 +78,9 @@ final class NettyExchange implements HttpTransport.Exchange {
 
     @Override
     public synchronized HttpTransport.Transfer transfer() {
+        if (isConnecting && !maybeSent) {
+            return HttpTransport.Transfer.CONNECTING;
+        }
         if (maybeSent && System.nanoTime() - advancedAtNanos < advancedAtNanos - sentAtNanos) {
             return HttpTransport.Transfer.ADVANCING;
         }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -134,7 +135,10 @@ public final class LeaderSearch {
             }
             round = null;
         }
-        finished.waiters.forEach(waiter -> waiter.accept(found));
+        CompletableFuture<Found> result = CompletableFuture.completedFuture(found);
+        for (Consumer<Found> waiter : finished.waiters) {
+            var unused = result.thenAccept(waiter); // One waiter's failure must not strand the others.
+        }
     }
 
     private final class Round {

@@ -9,7 +9,6 @@ import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.Scheduler;
-import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -24,13 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Reads a server's status for the writes that need one, and then releases them in order of arrival. They wait only
  * briefly, because the status may be slow or unavailable where a write would succeed. Thread-safe.
  *
- * <p>If the query fails, a harmless request to the write's own path shows why. If that fails too, the servers are
- * unavailable. If Balsa responds to it and the status is then denied again, a gateway hides the status.
+ * <p>If the query fails or is slow, a harmless request to the write's own path shows why. If that fails too, the
+ * servers are unavailable. If Balsa responds to it and the status is then denied again, a gateway hides the status.
  */
 public final class StatusCheck {
-    /** Leaves time to repeat a query that a load balancer has sent to a hung server. */
-    private static final Duration WAIT_MAX = Duration.ofMillis(1_500);
-
     /** A round that has not ended this long after it was due is assumed to have died of an internal error. */
     private static final long STALLED_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -65,7 +61,7 @@ public final class StatusCheck {
 
     /** Starts or joins a check, which takes at most a quarter of {@code deadline}. */
     public void await(Endpoint server, Operation<?> write, Duration deadline, Waiter waiter) {
-        Duration wait = TimeLimit.min(Duration.ofNanos(deadline.toNanos() / 4), WAIT_MAX);
+        Duration wait = Duration.ofNanos(deadline.toNanos() / 4);
         Round begun;
         synchronized (this) {
             Round running = rounds.get(server);
@@ -77,11 +73,11 @@ public final class StatusCheck {
             begun.add(waiter, wait);
             rounds.put(server, begun);
         }
-        begun.query(false);
+        begun.query();
         // The chosen server may hang, and any other can offer sessions.
         for (Endpoint other : endpoints.all()) {
             if (!other.equals(server)) {
-                begun.send(other, ServerReport.STATUS, (reply, failure) -> begun.accept(other, reply));
+                begun.send(other, ServerReport.STATUS, () -> {}, (reply, failure) -> begun.accept(other, reply));
             }
         }
     }
@@ -91,6 +87,7 @@ public final class StatusCheck {
         private final Operation<?> write;
         private final Cluster cluster = endpoints.cluster();
         private final AtomicBoolean hasEnded = new AtomicBoolean();
+        private final AtomicBoolean hasProbedSilence = new AtomicBoolean();
 
         // Guarded by the check.
         private final Queue<Waiter> waiters = new ArrayDeque<>();
@@ -118,22 +115,33 @@ public final class StatusCheck {
             }
         }
 
-        void query(boolean reachesBalsa) {
-            send(server, ServerReport.STATUS, (reply, failure) -> {
+        void query() {
+            send(server, ServerReport.STATUS, this::querySilent, (reply, failure) -> {
                 accept(server, reply);
-                if (hasEnded.get()) {
-                    return;
-                }
-                if (reachesBalsa) {
-                    if (reply != null && isDenial(reply) && cluster.features().markStatusHidden()) {
-                        warnOnce(reply);
-                    }
-                    end(null);
-                } else if (affectsWritesToo(reply, failure)) {
+                if (affectsWritesToo(reply, failure)) {
                     end(null);
                 } else {
-                    probe();
+                    probe(reply == null || !isDenial(reply));
                 }
+            });
+        }
+
+        /** Repeats the query, which a load balancer may have sent to a hung server. */
+        private void querySilent() {
+            query();
+            if (!hasProbedSilence.getAndSet(true)) {
+                probe(true);
+            }
+        }
+
+        /** Gives the status a last chance, now that Balsa is known to respond. */
+        private void queryLast() {
+            send(server, ServerReport.STATUS, () -> end(null), (reply, failure) -> {
+                accept(server, reply);
+                if (reply != null && isDenial(reply) && cluster.features().markStatusHidden()) {
+                    warnOnce(reply);
+                }
+                end(null);
             });
         }
 
@@ -147,22 +155,35 @@ public final class StatusCheck {
         }
 
         /** Sends a GET with an unknown parameter, which Balsa rejects without reading anything. */
-        private void probe() {
+        private void probe(boolean mayBeOutage) {
+            if (hasEnded.get()) {
+                return;
+            }
             String path = write.request().get().target().replaceFirst("\\?.*", "");
-            send(server, Operation.getRequest(RequestTarget.path(path).flag("probe", true)), (reply, failure) -> {
-                if (reply == null) {
-                    end(LeaderSearch.reason(failure));
-                } else if (Outcome.of(reply) instanceof Outcome.Unknown unknown) {
-                    end(unknown.text());
-                } else if (isDenial(reply)) {
-                    end(null);
-                } else {
-                    query(true);
+            Runnable onSilence = () -> {
+                if (!hasProbedSilence.getAndSet(true)) {
+                    query();
                 }
-            });
+            };
+            send(
+                    server,
+                    Operation.getRequest(RequestTarget.path(path).flag("probe", true)),
+                    onSilence,
+                    (reply, failure) -> {
+                        if (reply == null || isTransient(Outcome.of(reply))) {
+                            end(
+                                    !mayBeOutage
+                                            ? null
+                                            : reply == null ? LeaderSearch.reason(failure) : Outcome.text(reply));
+                        } else if (isDenial(reply)) {
+                            end(null);
+                        } else {
+                            queryLast();
+                        }
+                    });
         }
 
-        void send(Endpoint to, HttpTransport.Request request, Listener then) {
+        void send(Endpoint to, HttpTransport.Request request, Runnable onSilence, Listener then) {
             if (hasEnded.get()) {
                 return;
             }
@@ -171,7 +192,7 @@ public final class StatusCheck {
             Runnable cancel = timer.arm(SlowQueries.TIMEOUT, () -> {
                 isLate.set(true);
                 slowQueries.timedOut(to, exchange);
-                send(to, request, then);
+                onSilence.run();
             });
             var unused = exchange.reply().whenComplete((reply, failure) -> {
                 cancel.run();
@@ -220,10 +241,16 @@ public final class StatusCheck {
     /** Returns whether a write would fail like this query, without effect. Its own attempt then reports the cause. */
     private static boolean affectsWritesToo(HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
         if (reply != null) {
-            return Outcome.of(reply).isOwnRejection() && !isDenial(reply);
+            Outcome outcome = Outcome.of(reply);
+            return outcome.isOwnRejection() && !isDenial(reply) && !isTransient(outcome);
         }
         TransportException failed = TransportException.of(failure);
         return !failed.maybeSent() || failed.isPermanent();
+    }
+
+    private static boolean isTransient(Outcome outcome) {
+        return outcome instanceof Outcome.Unknown
+                || (outcome instanceof Outcome.Refused refused && refused.retryable());
     }
 
     /** Returns whether something has responded in place of the requested route, without reporting an outage or limit. */
