@@ -152,10 +152,18 @@ class Term:
         self._cluster.call("PUT", "/v1/kv/" + quote(key), value.encode(), headers)
 
     def close(self):
-        """Resigns, or leaves the queue. If that fails, the lease expires."""
+        """Resigns, or leaves the queue. Leases do not age in an outage, so this then continues in the background."""
         self._ended.set()
-        with contextlib.suppress(Unavailable, Lost, Rejected):
-            self._cluster.call("DELETE", f"/v1/leases/{self.fence}")
+        revoker = threading.Thread(target=self._revoke, daemon=True)
+        revoker.start()
+        revoker.join(TTL / 3)
+
+    def _revoke(self):
+        with contextlib.suppress(Lost, Rejected):
+            while True:
+                with contextlib.suppress(Unavailable):
+                    self._cluster.call("DELETE", f"/v1/leases/{self.fence}")
+                    return
 
 
 def elect(cluster, name, value, work):

@@ -165,6 +165,23 @@ public final class DistributedLock {
         }
     }
 
+    /**
+     * Asks the holder to give way, and waits for its successor. The successor starts only after the holder has released
+     * the lock, or its lease has expired. That takes at most the holder's TTL, because its renewals fail from now on.
+     * The first request in a cluster rules out a downgrade of the servers to 0.6.0.
+     *
+     * @param fence the holder's fencing token, from {@link #holder}; a later holder is never affected
+     * @param wait how long to wait for the end of the hold
+     * @return the new holder, or empty if all waiters have left meanwhile
+     * @throws FenceLostException if that token does not hold the lock
+     * @throws NotAppliedException if the request fails, with the code {@code no_waiter} if the queue is empty
+     * @throws UnknownOutcomeException if the request may be in force, but the end of the hold was not observed
+     * @throws IllegalArgumentException if the wait is negative
+     */
+    public Optional<Holder> requestStepDown(long fence, Duration wait) {
+        return StepDown.request(calls, this, fence, wait);
+    }
+
     /** Starts reading the holder on behalf of a blocking method. */
     CompletableFuture<Optional<Holder>> requestHolder(CallOptions options) {
         return emptyIfFree(calls.startBlocking(LockCalls.holder(name, options)));

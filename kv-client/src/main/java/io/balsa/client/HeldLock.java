@@ -1,12 +1,14 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.Tenure;
 import java.time.Duration;
 
 /** A held lock, backed by the lease at the head of the lock's queue. */
-final class HeldLock implements Held, LeaseView {
+final class HeldLock implements Held, LeaseView, Tenure {
     private final String name;
     private final RenewingLease lease;
     private volatile boolean isResigning;
+    private volatile Runnable drain = () -> {};
 
     HeldLock(String name, RenewingLease lease) {
         this.name = name;
@@ -16,6 +18,25 @@ final class HeldLock implements Held, LeaseView {
     /** Makes {@link #isAlive} false, so that the holder stops. The lease is still renewed, and still fences writes. */
     void beginResigning() {
         isResigning = true;
+    }
+
+    void drain() {
+        drain.run();
+    }
+
+    @Override
+    public void drainBeforeStepDown(Runnable task) {
+        drain = task;
+    }
+
+    @Override
+    public void explain(Cause cause, String text) {
+        lease.explain(cause, text);
+    }
+
+    @Override
+    public boolean isAskedToStepDown() {
+        return lease.stepDownRequest().isDone();
     }
 
     @Override

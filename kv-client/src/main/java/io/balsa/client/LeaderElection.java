@@ -4,6 +4,7 @@ import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Tenure;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The candidate resigns only after {@link Leadership#lead} has returned or thrown, and then rejoins at the end of
  * the queue. However the leadership ends, {@code held.isAlive()} returns false and the task is interrupted. It must
  * stop promptly, or it may overlap with the next leader. Closing the client also closes its elections. To replace a
- * leader that hangs, add a {@link HealthCheck}.
+ * leader that hangs, add a {@link HealthCheck}. To move the leadership from another process, use
+ * {@link DistributedLock#requestStepDown}.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
@@ -44,6 +47,7 @@ public final class LeaderElection implements AutoCloseable {
     private final Leadership work;
     private final Thread thread;
     private final Lifecycle lifecycle;
+    private final Executor callbacks;
     private final CampaignErrors errors;
     private final BackgroundLog log = new BackgroundLog();
     /** Confined to the election thread. */
@@ -64,6 +68,7 @@ public final class LeaderElection implements AutoCloseable {
             throw Lifecycle.closed("elect " + OneLine.of(lock.name()));
         }
         this.lock = lock;
+        this.callbacks = leases::runCallback;
         this.errors =
                 new CampaignErrors(leases::nowNanos, text -> leases.runCallback(() -> log(Level.WARNING, text, null)));
         this.isHealthy = check == null;
@@ -109,6 +114,9 @@ public final class LeaderElection implements AutoCloseable {
 
     private void checkFailed(String reason) {
         boolean isNew = updateHealth(reason);
+        if (currentLock() instanceof HeldLock current) {
+            current.explain(Tenure.Cause.CHECK_FAILED, reason);
+        }
         stepDown("the health check failed: " + reason);
         if (isNew) {
             log(Level.WARNING, "not a candidate until the health check passes: " + reason, null);
@@ -194,6 +202,9 @@ public final class LeaderElection implements AutoCloseable {
         RenewingLease lease = won.lease();
         TimeLimit shortTerm = new TimeLimit(TERM_MIN);
         synchronized (this) {
+            if (checkFailure != null) {
+                won.explain(Tenure.Cause.CHECK_FAILED, checkFailure);
+            }
             if (isClosed() || !isHealthy) {
                 return;
             }
@@ -202,6 +213,7 @@ public final class LeaderElection implements AutoCloseable {
         Throwable failure = null;
         try {
             lease.interruptOnLoss(thread);
+            var unused = lease.stepDownRequest().thenRunAsync(() -> giveWay(won), callbacks);
             work.lead(won);
         } catch (InterruptedException asked) {
             // An interrupt is the normal way to end the task, whichever thread sent it.
@@ -213,8 +225,13 @@ public final class LeaderElection implements AutoCloseable {
             held = null;
         }
         boolean unusedFlag = Thread.interrupted(); // Clear an interrupt meant for the finished task.
-        boolean wasShort = !shortTerm.isExpired();
+        boolean wasShort = !shortTerm.isExpired() && !won.isAskedToStepDown();
         boolean wasStopped = !won.isAlive();
+        if (failure != null && !wasStopped) {
+            // Only the type, because everyone who may read the lock sees the text, and a message may contain secrets.
+            won.explain(
+                    Tenure.Cause.FAILED, "the task threw " + failure.getClass().getName());
+        }
         won.close();
         if (failure != null && !(wasStopped && isCausedByStop(failure))) {
             log(Level.WARNING, "the leader's task failed; resigning leadership", failure);
@@ -229,6 +246,17 @@ public final class LeaderElection implements AutoCloseable {
                         null);
             }
             pause();
+        }
+    }
+
+    /** Ends a term like {@link #close}, after a request to step down. */
+    private void giveWay(HeldLock asked) {
+        asked.drain();
+        synchronized (this) {
+            asked.beginResigning();
+            if (asked.equals(held)) {
+                thread.interrupt();
+            }
         }
     }
 
@@ -295,7 +323,7 @@ public final class LeaderElection implements AutoCloseable {
      * candidate releases the lock and rejoins at the end of the queue. If the task does not return, the lock expires
      * with its TTL.
      *
-     * @param reason the reason for the loss, for {@link Held#lost} and observers
+     * @param reason the reason for the loss, for {@link Held#lost}, observers and the lock history
      */
     public void stepDown(String reason) {
         Objects.requireNonNull(reason, "reason is null");

@@ -38,7 +38,7 @@ public interface Lease extends AutoCloseable {
 
     /**
      * Revokes the lease in the background, which deletes its keys. {@link BalsaClient#close} waits briefly for pending
-     * revocations. If the servers are unreachable, the client retries for one TTL and then leaves the lease to expire.
+     * revocations. If the servers are unreachable, the client retries until they respond or it is closed.
      * To wait for the revocation, first call {@link BalsaClient#endLease}.
      */
     @Override

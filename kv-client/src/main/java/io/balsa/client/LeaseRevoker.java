@@ -24,14 +24,13 @@ final class LeaseRevoker {
     }
 
     /**
-     * Revokes a lease, retrying for up to its TTL. Without retries, a brief outage could leave it blocking other
-     * clients until it expires.
+     * Revokes a lease, retrying until a server responds or the client closes. A lease does not age during an outage, so
+     * it would afterwards block other clients, and this one.
      *
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
      */
-    void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock) {
-        CompletableFuture<?> first =
-                send(lease, grantor, new TimeLimit(ttl, timer::nanoTime), RecipeFailures.backoff());
+    void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock, @Nullable ReleaseReason reason) {
+        CompletableFuture<?> first = send(lease, grantor, reason, new TimeLimit(ttl, timer::nanoTime), new Backoff());
         if (lock != null) {
             CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
             var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
@@ -44,18 +43,29 @@ final class LeaseRevoker {
         lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options).onlyIn(grantor))
                 .thenAccept(info -> {
                     if (info.keys() == 0) {
-                        release(lease, grantor, ttl, null);
+                        release(lease, grantor, ttl, null, null);
                     }
                 }));
     }
 
-    private CompletableFuture<?> send(long lease, Cluster grantor, TimeLimit limit, Backoff backoff) {
+    /** {@code unclearLimit} ends the retries after responses that may or may not mean an outage, such as a proxy's. */
+    private CompletableFuture<?> send(
+            long lease, Cluster grantor, @Nullable ReleaseReason reason, TimeLimit unclearLimit, Backoff backoff) {
+        CallOptions options =
+                reason == null ? calls.options() : calls.options(CallOption.idempotencyKey(reason.toIdempotencyKey()));
         CompletableFuture<?> call = calls.startInternal(
-                        LeaseCalls.revoke(lease, calls.options()).onlyIn(grantor))
+                        LeaseCalls.revoke(lease, options).onlyIn(grantor))
                 .whenComplete((keys, failure) -> {
-                    if (failure != null && RecipeFailures.isTransient(failure) && !limit.isExpired()) {
+                    if (failure == null) {
+                        return;
+                    }
+                    boolean isFromProxy = RecipeFailures.code(failure).startsWith("http_");
+                    if (isFromProxy && reason != null) {
+                        var unused = send(lease, grantor, null, unclearLimit, backoff); // It may object to the text.
+                    } else if (RecipeFailures.isTransient(failure)
+                            || (failure instanceof UnknownOutcomeException && !unclearLimit.isExpired())) {
                         timer.arm(Duration.ofNanos(backoff.nextNanos(Duration.ZERO)), () -> {
-                            var unused = send(lease, grantor, limit, backoff);
+                            var unused = send(lease, grantor, reason, unclearLimit, backoff);
                         });
                     }
                 });

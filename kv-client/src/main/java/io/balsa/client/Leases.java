@@ -129,7 +129,7 @@ final class Leases implements AutoCloseable {
                 lock.value(),
                 queues,
                 options,
-                lease -> releases.release(lease.id(), cluster, lease.ttl(), null));
+                lease -> releases.release(lease.id(), cluster, lease.ttl(), null, null));
     }
 
     /** Returns options with a new idempotency key, to share between all retries of one operation. */

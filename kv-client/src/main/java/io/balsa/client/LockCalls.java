@@ -116,6 +116,33 @@ final class LockCalls {
                 options);
     }
 
+    /** Builds a request to step down. {@code options} must have an idempotency key. */
+    static Calls.Call<Long> stepDown(String name, long fence, CallOptions options) {
+        String target = RequestTarget.path("/v1/step-down")
+                .with("name", (Object) name)
+                .with("fence", (Object) fence)
+                .withTimeout(options.deadline())
+                .toString();
+        return new Calls.Call<>(
+                new Operation<>(
+                        "step down",
+                        Key.of(name),
+                        false,
+                        false,
+                        () -> new HttpTransport.Request(
+                                "POST",
+                                target,
+                                Precondition.NONE.headers(options.idempotencyKey()),
+                                HttpTransport.Request.NO_BODY),
+                        null,
+                        reply -> {
+                            NumberFields numbers = new NumberFields();
+                            Responses.object(reply, numbers);
+                            return numbers.need("fence");
+                        }),
+                options);
+    }
+
     static Calls.Call<Holder> holder(String name, CallOptions options) {
         RequestTarget target =
                 RequestTarget.lock(name).with(options.consistency()).withTimeout(options.deadline());

@@ -5,8 +5,10 @@ import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.Tenure;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private final Leases leases;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stepDownRequest = new CompletableFuture<>();
     private volatile Consumer<String> beforeLost = why -> {};
     private volatile @Nullable String lock;
     private volatile boolean isLeadership;
@@ -82,6 +85,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private boolean isReporting;
     private @Nullable Thread worker;
 
+    private @Nullable ReleaseReason releaseReason;
     private boolean isClosed;
     /** Whether the servers have reported that the lease no longer exists. */
     private boolean isGone;
@@ -273,7 +277,14 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             return;
         }
         if (failure instanceof BalsaException refused && Problem.isDenial(refused.code())) {
+            explain(Tenure.Cause.NOT_RENEWED, "the lease renewal was denied");
             lose("the lease renewal was denied: " + why);
+            return;
+        }
+        if (RecipeFailures.code(failure).equals("stepping_down")) {
+            explain(Tenure.Cause.RESIGNED, "");
+            stepDownRequest.complete(true);
+            renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
             return;
         }
         synchronized (this) {
@@ -349,9 +360,36 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     /** Returns the reason why the lease is lost or closed, or an empty string while it is alive. */
     private synchronized String reason() {
         if (NOT_RENEWED.equals(endReason)) {
-            endReason = NOT_RENEWED + " within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure;
+            endReason = stepDownRequest.isDone()
+                    ? Tenure.ASKED
+                    : NOT_RENEWED + " within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure;
         }
         return endReason == null ? "" : endReason;
+    }
+
+    /** Completes on the I/O thread once the servers refuse renewals. The lease stays alive for its remaining time. */
+    CompletableFuture<Boolean> stepDownRequest() {
+        return stepDownRequest;
+    }
+
+    /** See {@link Tenure#explain}. */
+    synchronized void explain(Tenure.Cause cause, String text) {
+        if (releaseReason == null && leftNanos() > 0) {
+            releaseReason = new ReleaseReason(cause, text);
+        }
+    }
+
+    /** Returns what the release of a lock reports, or null for nothing. */
+    private synchronized @Nullable ReleaseReason releaseReason(boolean wasOverdue) {
+        if (releaseReason != null || lock == null) {
+            return releaseReason;
+        }
+        if (wasOverdue || reason().startsWith(NOT_RENEWED)) {
+            return new ReleaseReason(
+                    Tenure.Cause.NOT_RENEWED,
+                    "no renewal succeeded within " + TimeUnit.NANOSECONDS.toMillis(aliveNanos) + " ms");
+        }
+        return isLeadership ? new ReleaseReason(Tenure.Cause.RESIGNED, isLost ? reason() : "") : null;
     }
 
     /** Sets a listener that is notified of the loss before the callbacks of {@link #lost}, which may block. */
@@ -400,11 +438,13 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     @Override
     public void close() {
+        boolean wasOverdue;
         synchronized (this) {
             if (isClosed) {
                 return;
             }
             isClosed = true;
+            wasOverdue = endReason == null && leftNanos() <= 0;
         }
         stopRenewing();
         synchronized (this) {
@@ -413,7 +453,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             }
         }
         if (!isGone()) {
-            leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock);
+            leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue));
         }
     }
 

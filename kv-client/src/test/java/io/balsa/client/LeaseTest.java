@@ -70,6 +70,28 @@ final class LeaseTest {
         assertThat(server.requests().get(1).header("Idempotency-Key")).isEmpty();
     }
 
+    @Test
+    void revocationOutlastsALongOutageAndReportsTheLoss() {
+        try (ScriptedCalls client = ScriptedCalls.warm(true)) {
+            client.calls
+                    .leases()
+                    .startRenewing(new LeaseCalls.Granted(7, TTL), client.calls.cluster(), -TTL.toNanos())
+                    .forLock("job")
+                    .close();
+            for (int second = 0; second < 60; second++) {
+                client.rest().forEach(request -> request.respond(Response.drop()));
+                client.advanceMillis(1_000);
+            }
+            client.advanceMillis(1_000);
+            List<ScriptedCalls.Sent> open = client.rest();
+            assertThat(open)
+                    .isNotEmpty()
+                    .allSatisfy(sent -> assertThat(sent.request.headers().get("Idempotency-Key"))
+                            .contains("/not_renewed/"));
+            open.forEach(request -> request.respond(NOT_FOUND));
+        }
+    }
+
     /** Among them are answers that end any other call. */
     @Test
     void renewalContinuesAfterEveryKindOfFailure() throws Exception {

@@ -1,0 +1,41 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.OneLine;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Asks a lock's holder to step down, and waits for its successor. It polls, because a watch needs another permission. */
+final class StepDown {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private StepDown() {}
+
+    static Optional<Holder> request(Calls calls, DistributedLock lock, long fence, Duration wait) {
+        String name = "step down " + OneLine.of(lock.name());
+        try (Waiter waiter = new Waiter(calls, name, wait)) {
+            calls.await(LockCalls.stepDown(lock.name(), fence, calls.leases().newIdempotentOptions()));
+            try {
+                return awaitSuccessor(waiter, lock, fence);
+            } catch (BalsaException failure) {
+                throw new UnknownOutcomeException(
+                        failure.code(),
+                        name + ": the request is in force, but its result is unknown: " + failure.getMessage(),
+                        failure.attempts(),
+                        failure);
+            }
+        }
+    }
+
+    private static Optional<Holder> awaitSuccessor(Waiter waiter, DistributedLock lock, long fence) {
+        while (true) {
+            Optional<Holder> holder = waiter.retry(() -> lock.requestHolder(waiter.linearizable()));
+            if (holder.isEmpty() || holder.get().fence() != fence) {
+                return holder;
+            }
+            if (waiter.limit().isExpired()) {
+                throw new NotAppliedException("deadline", "the lock is still held after " + waiter.limit());
+            }
+            waiter.await(() -> false, POLL_INTERVAL);
+        }
+    }
+}
