@@ -673,6 +673,7 @@ paths:
         Resets the remaining time to the full TTL, even if the request reuses an `Idempotency-Key`. Returns 404 if the lease has
         expired or was revoked. If the request took 0.5 s or longer, `ttlMillis` is reduced by that time, and `grantedTtlMillis`
         has the full TTL. If less than a second would remain, the response is the retryable error `commit_timeout`.
+        After 409 `stepping_down`, stop the work and release the lock.
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/timeout'
@@ -903,13 +904,59 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+  /v1/step-down:
+    post:
+      operationId: stepDown
+      tags: [locks]
+      summary: Ask a lock's holder to step down
+      description: |
+        The holder's renewals then fail with 409 `stepping_down`. The next waiter acquires the lock once the holder has released it,
+        or its lease has expired. The status is 200 if that happens within `wait`, and otherwise 202. The request fails with 409
+        `fence_lost` if `fence` is not the holder's fencing token, and with `no_waiter` if the queue is empty. It needs the same
+        permissions as a release. The first request rules out a downgrade to 0.6.0.
+      parameters:
+        - $ref: '#/components/parameters/lockInQuery'
+        - $ref: '#/components/parameters/fence'
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+        - {name: wait, in: query, description: "How long to wait for the successor, such as `30s`. At most 60 s; by default, it does not wait.", schema: {type: string}}
+      responses:
+        '200':
+          $ref: '#/components/responses/StepDown'
+        '202':
+          $ref: '#/components/responses/StepDown'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '422':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /v1/lock-history:
     get:
       operationId: getLockHistory
       tags: [locks]
       summary: List the recent holders of a lock
       description: |
-        Returns up to 32 holders, newest first, as this server has recorded them in memory. After a restart or a snapshot, other
+        Returns up to 32 holders, newest first, as this server has recorded them. After a crash or a snapshot, other
         servers may know more. A lock without recorded holders has an empty list. Requires `read` or `lock` permission on the name.
       parameters:
         - $ref: '#/components/parameters/lockInQuery'
@@ -2680,6 +2727,19 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Holders'}
+    StepDown:
+      description: The request was accepted.
+      headers:
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Cluster: {$ref: '#/components/headers/Raft-Cluster'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/StepDown'}
     LockHistory:
       description: The recent holders of a lock.
       headers:
@@ -3348,6 +3408,15 @@ components:
         more: {type: boolean}
         cursor: {type: string}
         revision: {$ref: '#/components/schemas/Revision'}
+    StepDown:
+      type: object
+      additionalProperties: false
+      required: [name, fence, ended]
+      properties:
+        name: {type: string}
+        fence: {$ref: '#/components/schemas/Revision'}
+        ended: {description: Whether the hold has ended. There is then a `successor` unless the lock is free., type: boolean}
+        successor: {$ref: '#/components/schemas/Holder'}
     LockHistory:
       type: object
       additionalProperties: false
@@ -3371,9 +3440,14 @@ components:
           description: |
             `revoked` means that another user released the lock or revoked its lease. `abandoned` means that a server released it,
             because the waiting client had disconnected or lost its permission. Without authentication, both appear as `released`.
+            `unknown` means that the hold has ended, but this server did not see how.
           type: string
-          enum: [held, released, expired, revoked, abandoned]
+          enum: [held, released, expired, revoked, abandoned, unknown]
         endedBy: {description: "The user whose request ended the hold, if any.", type: [string, 'null']}
+        askedToStepDown: {type: boolean}
+        askedBy: {description: "The user who asked the holder to step down, if any.", type: [string, 'null']}
+        reportedCause: {description: "The holder's own account, if any: `resigned`, `exited`, `failed`, `check_failed`, `time_limit` or `not_renewed`.", type: [string, 'null']}
+        reportedText: {description: The holder's own words., type: [string, 'null']}
     NodeId: {type: string, pattern: '^n[1-9][0-9]*$'}
     KeyValue:
       type: object
@@ -4307,6 +4381,8 @@ components:
             - key_not_found
             - lease_not_found
             - lock_held
+            - stepping_down
+            - no_waiter
             - not_held
             - fence_lost
             - not_found

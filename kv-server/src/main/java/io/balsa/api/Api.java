@@ -29,6 +29,7 @@ import io.balsa.api.lease.LeaseService;
 import io.balsa.api.lease.LockHistoryService;
 import io.balsa.api.lease.LockService;
 import io.balsa.api.lease.RenewalBatcher;
+import io.balsa.api.lease.StepDownService;
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.ClusterHeader;
 import io.balsa.api.support.ClusterView;
@@ -106,6 +107,7 @@ public record Api(
                 new TxnService(gateway),
                 new LeaseService(gateway, new RenewalBatcher(routes::after)),
                 new LockService(gateway),
+                new StepDownService(gateway, routes::after),
                 new LockHistoryService(gateway, lockHistory),
                 new MemberService(
                         gateway, cluster, memberProbe, authorizer, new HealthProbe(responses.node, others, own)),

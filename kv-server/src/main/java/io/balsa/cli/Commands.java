@@ -28,6 +28,7 @@ import io.balsa.cli.lease.ElectCommand;
 import io.balsa.cli.lease.LeaseCommand;
 import io.balsa.cli.lease.LockCommand;
 import io.balsa.cli.lease.LocksCommand;
+import io.balsa.cli.lease.StepDownCommand;
 import io.balsa.cli.transfer.ExportCommand;
 import io.balsa.cli.transfer.ImportCommand;
 import io.balsa.cli.verify.VerifyCommand;
@@ -67,6 +68,7 @@ final class Commands {
                 List.of(
                         entry("lock", LockCommand.class),
                         entry("elect", ElectCommand.class),
+                        entry("step-down", StepDownCommand.class),
                         entry("locks", LocksCommand.class),
                         entry("lease", LeaseCommand.class)));
         group(

@@ -68,8 +68,11 @@ public final class CommandVersions {
     /** Writes with a {@link WriteId}. */
     public static final int WRITE_SESSIONS = 9;
 
+    /** {@link LeaseCommand.StepDown}. */
+    public static final int STEP_DOWN = 10;
+
     /** The newest version that this build supports. */
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     private CommandVersions() {}
 }

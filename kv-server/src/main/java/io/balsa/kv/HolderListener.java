@@ -13,6 +13,9 @@ public interface HolderListener {
     /** Called when a lease becomes the holder of a lock, after the end of the previous holder. */
     default void acquired(Key lock, long fence, ByteBuffer value, @Nullable String owner) {}
 
+    /** Called for the first request that a holder step down. {@code user} is empty without authentication. */
+    default void askedToStepDown(Key lock, long fence, ByteBuffer value, @Nullable String owner, String user) {}
+
     /** Called when any lease expires or is revoked. */
     default void ended(LeaseEnd end) {}
 

@@ -161,6 +161,26 @@ public sealed interface LeaseCommand extends Command {
         }
     }
 
+    /**
+     * Asks the holder with this fencing token to give way: its lease keeps its deadline, but cannot be renewed. The
+     * outcome of an accepted request is {@link Outcome.Ended}, with no leases.
+     */
+    record StepDown(Key name, long fence) implements LeaseCommand {
+        public StepDown {
+            checkLock(name);
+        }
+
+        @Override
+        public int version() {
+            return CommandVersions.STEP_DOWN;
+        }
+
+        @Override
+        public <R> R accept(LeaseHandler<R> handler) {
+            return handler.onStepDown(this);
+        }
+    }
+
     /** Advances the lease clock by the time that the leader measured, and expires the leases that are due. */
     record Elapsed(int millis) implements LeaseCommand {
         public static final int MILLIS_MAX = 60_000;
@@ -194,6 +214,8 @@ public sealed interface LeaseCommand extends Command {
         R onRevoke(Revoke revoke);
 
         R onAcquire(Acquire acquire);
+
+        R onStepDown(StepDown stepDown);
 
         R onElapsed(Elapsed elapsed);
     }

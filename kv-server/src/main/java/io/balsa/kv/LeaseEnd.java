@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param lock the lock that the lease held or waited for; otherwise null
  * @param holderValue the holder's value if the lease held that lock; otherwise null
  * @param endedBy the user whose request ended the lease; null if there was none, or authentication is off
+ * @param askedBy the user who asked the holder to step down; empty without authentication, and null without a request
+ * @param reported the holder's own account, or null
  */
 public record LeaseEnd(
         long lease,
@@ -17,7 +19,9 @@ public record LeaseEnd(
         @Nullable Key lock,
         @Nullable ByteBuffer holderValue,
         Reason reason,
-        @Nullable String endedBy) {
+        @Nullable String endedBy,
+        @Nullable String askedBy,
+        @Nullable ReleaseReason reported) {
     public enum Reason {
         /** A client ended the lease, and is not known to be another user than the owner. */
         RELEASED,

@@ -65,6 +65,12 @@ public sealed interface Outcome {
         }
     }
 
+    /** Nothing changed: the lease cannot be renewed, because its holder was asked to step down. */
+    record SteppingDown(long revision, long lease) implements Outcome {}
+
+    /** Nothing changed: the holder with this fencing token was not asked to step down, because it has no successor. */
+    record NoWaiter(long revision, long fence) implements Outcome {}
+
     /** Nothing changed: the lock is already held, with this fencing token and holder value. */
     record LockHeld(long revision, long fence, ByteBuffer value) implements Outcome {}
 

@@ -4,12 +4,15 @@ import io.balsa.kv.HolderListener;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseEnd;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ public final class LockHistory implements HolderListener {
     /** Since when no hold has ended on any lock that has no timeline. */
     private long completeSinceMillis;
 
+    private long changes;
+
     /**
      * Creates an empty history.
      *
@@ -48,40 +53,98 @@ public final class LockHistory implements HolderListener {
         this.completeSinceMillis = wallMillis.getAsLong();
     }
 
-    /** Returns a lock's holds. If there are none, it may still have a holder, whose start was not recorded. */
-    public synchronized View of(Key lock) {
+    /**
+     * Returns a lock's holds. The current one is missing if this server has not seen it start.
+     *
+     * @param holder the fencing token that the state machine has just reported for the lock, or 0 if it is free
+     */
+    public synchronized View of(Key lock, long holder) {
         Timeline timeline = notable.timelines.getOrDefault(lock, routine.timelines.get(lock));
-        return timeline == null ? new View(List.of(), completeSinceMillis) : timeline.view();
+        return timeline == null ? new View(List.of(), completeSinceMillis) : timeline.view(holder);
     }
 
     @Override
-    public synchronized void acquired(Key lock, long fence, ByteBuffer value, @Nullable String owner) {
+    public void acquired(Key lock, long fence, ByteBuffer value, @Nullable String owner) {
         long now = wallMillis.getAsLong();
-        put(lock, take(lock), Hold.started(fence, value, owner, observed(now)), now);
+        update(lock, fence, () -> Hold.started(fence, value, owner, observed(now)), hold -> hold, now);
+    }
+
+    @Override
+    public void askedToStepDown(Key lock, long fence, ByteBuffer value, @Nullable String owner, String user) {
+        update(
+                lock,
+                fence,
+                () -> Hold.started(fence, value, owner, Hold.UNKNOWN),
+                hold -> hold.asked(user),
+                wallMillis.getAsLong());
     }
 
     @Override
     public void ended(LeaseEnd end) {
-        if (end.lock() != null && end.holderValue() != null) {
-            holdEnded(end.lock(), end.holderValue(), end);
+        ByteBuffer value = end.holderValue();
+        if (end.lock() != null && value != null) {
+            long now = wallMillis.getAsLong();
+            update(
+                    end.lock(),
+                    end.lease(),
+                    () -> Hold.started(end.lease(), value, end.owner(), Hold.UNKNOWN),
+                    hold -> hold.ended(end, observed(now)),
+                    now);
         }
     }
 
-    private synchronized void holdEnded(Key lock, ByteBuffer value, LeaseEnd end) {
-        long now = wallMillis.getAsLong();
+    /** Changes the hold with this fencing token, which {@code unrecorded} supplies if it is new. */
+    private synchronized void update(
+            Key lock, long fence, Supplier<Hold> unrecorded, UnaryOperator<Hold> change, long nowMillis) {
         Timeline timeline = take(lock);
-        Hold hold = timeline.current();
-        if (hold == null) {
-            hold = Hold.started(end.lease(), value, end.owner(), Hold.UNKNOWN);
+        if (!timeline.isPast(fence)) {
+            Hold current = timeline.current();
+            if (current != null && current.fence() != fence) {
+                timeline.put(current.endedUnseen(), nowMillis);
+                current = null;
+            }
+            timeline.put(change.apply(current == null ? unrecorded.get() : current), nowMillis);
+            changes++;
         }
-        put(lock, timeline, hold.ended(end, observed(now)), now);
+        add(lock, timeline);
     }
 
     @Override
     public synchronized void replaced() {
-        notable.shrinkTo(0);
-        routine.shrinkTo(0);
         completeSinceMillis = wallMillis.getAsLong();
+        notable.timelines.values().forEach(timeline -> timeline.markGap(completeSinceMillis));
+        routine.timelines.values().forEach(timeline -> timeline.markGap(completeSinceMillis));
+    }
+
+    /** The holds of all locks, in the order of their eviction. */
+    record Contents(Map<Key, View> locks, long completeSinceMillis) {}
+
+    synchronized long changes() {
+        return changes;
+    }
+
+    /** Copies the history one lock at a time, so that the Raft thread never waits long. */
+    Contents contents() {
+        List<Map.Entry<Key, Timeline>> all = new ArrayList<>();
+        long since;
+        synchronized (this) {
+            routine.timelines.forEach((lock, timeline) -> all.add(Map.entry(lock, timeline)));
+            notable.timelines.forEach((lock, timeline) -> all.add(Map.entry(lock, timeline)));
+            since = completeSinceMillis;
+        }
+        Map<Key, View> locks = new LinkedHashMap<>();
+        for (Map.Entry<Key, Timeline> lock : all) {
+            synchronized (this) {
+                locks.put(lock.getKey(), lock.getValue().view());
+            }
+        }
+        return new Contents(locks, since);
+    }
+
+    /** Fills an empty history. */
+    synchronized void restore(Contents saved) {
+        completeSinceMillis = saved.completeSinceMillis;
+        saved.locks.forEach((lock, view) -> add(lock, Timeline.of(lock, view, wallMillis.getAsLong())));
     }
 
     private long observed(long nowMillis) {
@@ -97,8 +160,7 @@ public final class LockHistory implements HolderListener {
         return timeline == null ? new Timeline(lock, completeSinceMillis) : timeline;
     }
 
-    private void put(Key lock, Timeline timeline, Hold hold, long nowMillis) {
-        timeline.put(hold, nowMillis);
+    private void add(Key lock, Timeline timeline) {
         (timeline.isNotable() ? notable : routine).add(lock, timeline);
     }
 
@@ -122,11 +184,7 @@ public final class LockHistory implements HolderListener {
         void add(Key lock, Timeline timeline) {
             timelines.put(lock, timeline);
             bytes += timeline.heapBytes();
-            shrinkTo(bytesMax);
-        }
-
-        void shrinkTo(int limit) {
-            while (bytes > limit) {
+            while (bytes > bytesMax) {
                 Iterator<Timeline> oldest = timelines.values().iterator();
                 Timeline evicted = oldest.next();
                 oldest.remove();

@@ -1,4 +1,4 @@
-/** The recent holders of locks and elections, which each server records in memory as it applies the log. */
+/** The recent holders of locks and elections, which each server records as it applies the log. */
 @NullMarked
 package io.balsa.lockhistory;
 

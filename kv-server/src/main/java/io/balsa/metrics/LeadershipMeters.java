@@ -1,7 +1,11 @@
 package io.balsa.metrics;
 
+import io.balsa.kv.ReleaseReason;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Metrics of Raft elections and lost locks, and of the process pauses that often cause elections. */
@@ -9,13 +13,26 @@ public final class LeadershipMeters {
     private final Meters meters;
     private final Timer pauses;
     private final Counter expiredHolders;
+    private final Map<ReleaseReason.Cause, Counter> failedHolders = new EnumMap<>(ReleaseReason.Cause.class);
 
     LeadershipMeters(Meters meters) {
         this.meters = meters;
         expiredHolders = meters.counter(
                 "balsa.locks.expired",
-                "Lock holders and elected applications whose lease expired. Every server counts the same events, except while it catches up",
+                "Lock holders and elected applications whose lease expired. Every server counts the same events, except those from before its start",
                 null);
+        for (ReleaseReason.Cause cause : ReleaseReason.Cause.values()) {
+            if (cause.isAbnormal()) {
+                failedHolders.put(
+                        cause,
+                        meters.counter(
+                                "balsa.locks.failed",
+                                "Lock holders and elected applications that reported a failure when they released the lock. Every server counts the same events",
+                                null,
+                                "cause",
+                                cause.apiName()));
+            }
+        }
         pauses = meters.timer(
                 "balsa.process.pauses",
                 "Duration of process pauses of 20 ms or more, such as garbage collection pauses",
@@ -24,6 +41,10 @@ public final class LeadershipMeters {
 
     public void holderExpired() {
         expiredHolders.increment();
+    }
+
+    public void holderFailed(ReleaseReason.Cause abnormal) {
+        Objects.requireNonNull(failedHolders.get(abnormal)).increment();
     }
 
     public void paused(long nanos) {

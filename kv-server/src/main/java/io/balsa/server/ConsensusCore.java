@@ -46,6 +46,10 @@ final class ConsensusCore {
         return membership;
     }
 
+    long lastApplied() {
+        return stateMachine.lastApplied();
+    }
+
     void setHolderListener(HolderListener listener) {
         stateMachine.setHolderListener(listener);
     }

@@ -5,6 +5,7 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.kv.HolderListener;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseEnd;
+import io.balsa.kv.ReleaseReason;
 import io.balsa.lockhistory.LockHistory;
 import io.balsa.logging.QuietLog;
 import io.balsa.logging.ServerLog;
@@ -24,12 +25,16 @@ final class HolderTelemetry implements HolderListener {
     private final QuietLog log = new QuietLog(ServerLog.LOG);
     private final LockHistory history;
     private final BooleanSupplier isRecent;
+    /** Whether the event is no replay. It may still have arrived late. */
+    private final BooleanSupplier isNew;
+
     private final Metrics metrics;
     private final Consumer<AuditEntry> audit;
 
-    HolderTelemetry(BooleanSupplier isRecent, Metrics metrics, Consumer<AuditEntry> audit) {
+    HolderTelemetry(BooleanSupplier isRecent, BooleanSupplier isNew, Metrics metrics, Consumer<AuditEntry> audit) {
         this.history = new LockHistory(System::currentTimeMillis, isRecent);
         this.isRecent = isRecent;
+        this.isNew = isNew;
         this.metrics = metrics;
         this.audit = audit;
     }
@@ -47,10 +52,41 @@ final class HolderTelemetry implements HolderListener {
     public void ended(LeaseEnd end) {
         history.ended(end);
         if (end.reason() == LeaseEnd.Reason.REVOKED) {
-            revoked(end);
-        } else if (end.reason() == LeaseEnd.Reason.EXPIRED && end.lock() != null && end.holderValue() != null) {
-            expired(end.lock(), end.holderValue(), end);
+            audit(
+                    end.endedBy(),
+                    end.holderValue() == null ? "revoke lease" : "revoke lock",
+                    end.lease(),
+                    end.owner(),
+                    end.lock());
+        } else if (end.lock() != null && end.holderValue() != null) {
+            reportIfAbnormal(end.lock(), end.holderValue(), end);
         }
+    }
+
+    private void reportIfAbnormal(Key lock, ByteBuffer value, LeaseEnd end) {
+        ReleaseReason reported = end.reported();
+        if (end.reason() == LeaseEnd.Reason.EXPIRED) {
+            if (isNew.getAsBoolean()) {
+                metrics.leadership().holderExpired();
+            }
+            warn(lock, value, end, "expired", end.askedBy() == null ? "did not renew it" : "did not step down in time");
+        } else if (reported != null && reported.cause().isAbnormal()) {
+            if (isNew.getAsBoolean()) {
+                metrics.leadership().holderFailed(reported.cause());
+            }
+            warn(
+                    lock,
+                    value,
+                    end,
+                    "was released",
+                    "reported " + reported.cause().apiName() + " ('" + reported.text() + "')");
+        }
+    }
+
+    @Override
+    public void askedToStepDown(Key lock, long fence, ByteBuffer value, @Nullable String owner, String user) {
+        history.askedToStepDown(lock, fence, value, owner, user);
+        audit(user.isEmpty() ? null : user, "step down", fence, owner, lock);
     }
 
     @Override
@@ -58,15 +94,12 @@ final class HolderTelemetry implements HolderListener {
         history.replaced();
     }
 
-    private void expired(Key lock, ByteBuffer value, LeaseEnd end) {
-        boolean isNew = isRecent.getAsBoolean();
-        if (isNew) {
-            metrics.leadership().holderExpired();
-        }
+    private void warn(Key lock, ByteBuffer value, LeaseEnd end, String verb, String why) {
         log.warn(
-                isNew ? Integer.toString(Math.floorMod(lock.hashCode(), LOG_TOPICS)) : "earlier",
-                "lock '" + OneLine.of(lock.toString()) + "' expired" + (isNew ? "" : " at an unknown earlier time")
-                        + " because its holder did not renew it: fencing token " + end.lease()
+                isNew.getAsBoolean() ? Integer.toString(Math.floorMod(lock.hashCode(), LOG_TOPICS)) : "earlier",
+                "lock '" + OneLine.of(lock.toString()) + "' " + verb
+                        + (isRecent.getAsBoolean() ? "" : " at an unknown earlier time")
+                        + " because its holder " + why + ": fencing token " + end.lease()
                         + (end.owner() == null ? "" : ", user '" + end.owner() + "'")
                         + ", value '"
                         + OneLine.of(
@@ -74,13 +107,13 @@ final class HolderTelemetry implements HolderListener {
     }
 
     /** Audits replayed entries too, because the server may have crashed before it wrote their first audit entry. */
-    private void revoked(LeaseEnd end) {
+    private void audit(@Nullable String user, String what, long lease, @Nullable String owner, @Nullable Key lock) {
         audit.accept(new AuditEntry(
                 Instant.now(),
-                end.endedBy(),
+                user,
                 isRecent.getAsBoolean() ? "log" : "replay",
-                end.holderValue() == null ? "revoke lease" : "revoke lock",
-                "lease " + end.lease() + " of " + end.owner() + (end.lock() == null ? "" : ", lock " + end.lock()),
+                what,
+                "lease " + lease + (owner == null ? "" : " of " + owner) + (lock == null ? "" : ", lock " + lock),
                 200,
                 null));
     }

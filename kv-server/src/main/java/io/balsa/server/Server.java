@@ -12,6 +12,7 @@ import io.balsa.forward.ForwardedRequests;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
+import io.balsa.lockhistory.HistoryFile;
 import io.balsa.lockhistory.LockHistory;
 import io.balsa.logging.LogQueue;
 import io.balsa.logging.ServerLog;
@@ -192,7 +193,14 @@ public final class Server implements AutoCloseable {
     }
 
     private LockHistory recordHolders(ConsensusCore core, RaftLoop loop) {
-        HolderTelemetry holders = new HolderTelemetry(loop::isApplyingRecentEntry, metrics, this::audit);
+        HolderTelemetry holders =
+                new HolderTelemetry(loop::isApplyingRecentEntry, loop::isApplyingNewEntry, metrics, this::audit);
+        closeStack.closeLater(new HistoryFile(
+                store.directory().path().resolve("journal/locks"),
+                store.directory().id(),
+                holders.history(),
+                core::lastApplied,
+                LOG::warn));
         core.setHolderListener(holders);
         return holders.history();
     }

@@ -206,8 +206,19 @@ class DocumentedResponsesTest {
         server.get("/v1/lock-history?name=every");
         server.get("/v1/lock-history?name=" + "l".repeat(256));
         server.delete(lock);
+        String stepDown = "/v1/step-down?name=every&fence=" + fence;
+        byte[] none = {};
+        server.send("POST", "/v1/step-down", none);
+        server.send("POST", "/v1/step-down?name=" + "l".repeat(256), none);
+        server.send("POST", stepDown, none, "Idempotency-Key", "move");
+        server.send("POST", stepDown + "0", none, "Idempotency-Key", "move");
         server.delete(held);
         server.delete(held);
+        assertThat(server.send("POST", stepDown + "&wait=30s", none, "Idempotency-Key", "move")
+                        .json()
+                        .at("/successor/fence")
+                        .asLong())
+                .isEqualTo(place);
         server.delete(lock + "?fence=" + place);
         server.get(lock);
         server.send("POST", lock, utf8("{}"));
@@ -227,6 +238,7 @@ class DocumentedResponsesTest {
             server.get("/v1/locks");
             server.get("/v1/lock-history?name=every");
             server.send("POST", lock, ttl, "Idempotency-Key", "late", "Idempotency-Since", "0");
+            server.send("POST", stepDown, none, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.delete(held, "Idempotency-Key", "late", "Idempotency-Since", "0");
         };
         server.node.loseOutcomes(Uncertainty.KEY_FORGOTTEN);

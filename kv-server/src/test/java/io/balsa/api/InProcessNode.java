@@ -2,6 +2,7 @@ package io.balsa.api;
 
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandVersions;
+import io.balsa.kv.HolderListener;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Query;
@@ -100,6 +101,10 @@ public final class InProcessNode implements Node, AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    public void recordsHolders(boolean records) {
+        machine.setHolderListener(records ? lockHistory : HolderListener.NONE);
     }
 
     /** Clears the injected failures, and makes this node the leader again. */

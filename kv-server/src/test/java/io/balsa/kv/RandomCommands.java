@@ -78,11 +78,12 @@ public final class RandomCommands {
     }
 
     Command leaseCommand(long revision) {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> new LeaseCommand.Grant(ttl());
             case 1 -> new LeaseCommand.KeepAlive(lease(revision), random.nextInt(3) * 500L);
             case 2 -> new LeaseCommand.Revoke(lease(revision));
             case 3, 4, 5 -> new LeaseCommand.Acquire(lock(), ttl(), random.nextInt(4) * 700L, holder());
+            case 6 -> new LeaseCommand.StepDown(lock(), lease(revision));
             default -> new LeaseCommand.Elapsed(random.nextInt(4) * 400);
         };
     }

@@ -73,15 +73,16 @@ final class LockHistoryClusterTest {
             assertThat(history(n1, n2)).isEqualTo(before);
             n1.start(peers);
             n1.awaitReady();
-            assertThat(history(n1).findValuesAsText("start")).as("replayed").containsOnly("null");
-            assertThat(history(n1, n2)).as("the more complete one").isEqualTo(before);
+            assertThat(history(n1).findValuesAsText("state"))
+                    .as("replayed")
+                    .isEqualTo(before.findValuesAsText("state"));
 
-            n1.stop();
-            n1.start(peers);
-            n1.awaitReady();
-            assertThat(history(n1).findValuesAsText("user"))
-                    .as("from a checkpoint")
-                    .containsExactly("app");
+            for (LocalNode node : List.of(n1, n2, n3)) {
+                node.stop();
+                node.start(peers);
+                node.awaitReady();
+            }
+            assertThat(history(n2)).as("after a rolling restart").isEqualTo(before);
         }
     }
 

@@ -43,9 +43,9 @@ final class LockHistoryTest {
     }
 
     private List<String> holds() {
-        return history.of(JOB).holds().stream()
+        return history.of(JOB, 0).holds().stream()
                 .map(hold -> new String(hold.value(), UTF_8) + " " + hold.startMillis() + " " + hold.endMillis() + " "
-                        + hold.end())
+                        + hold.state())
                 .toList();
     }
 
@@ -60,7 +60,7 @@ final class LockHistoryTest {
         apply(new Command.Authenticated(Credential.SERVER, new LeaseCommand.Revoke(third)));
 
         assertThat(holds())
-                .containsExactly("d 107 -1 null", "c 106 107 ABANDONED", "b 105 106 EXPIRED", "a 101 105 RELEASED");
+                .containsExactly("d 107 -1 HELD", "c 106 107 ABANDONED", "b 105 106 EXPIRED", "a 101 105 RELEASED");
     }
 
     @Test
@@ -85,14 +85,14 @@ final class LockHistoryTest {
     }
 
     @Test
-    void snapshotRestartsTheHistory() {
+    void snapshotKeepsEarlierHoldsButLeavesAGap() {
         apply(new LeaseCommand.Revoke(acquire(JOB, "a", 1_000)));
         long second = acquire(JOB, "b", 1_000);
         machine.reload();
         apply(new LeaseCommand.Revoke(second));
 
-        assertThat(holds()).containsExactly("b -1 104 RELEASED");
-        assertThat(history.of(JOB).completeSinceMillis()).isEqualTo(103);
+        assertThat(holds()).containsExactly("b 103 104 RELEASED", "a 101 102 RELEASED");
+        assertThat(history.of(JOB, 0).completeSinceMillis()).isEqualTo(103);
     }
 
     @Test
@@ -104,9 +104,9 @@ final class LockHistoryTest {
         }
 
         assertThat(holds()).containsExactly("quiet 101 102 RELEASED");
-        assertThat(history.of(JOB).completeSinceMillis()).isEqualTo(100);
-        assertThat(history.of(busy).holds()).hasSize(LockHistory.HOLDS_PER_LOCK_MAX);
-        assertThat(history.of(busy).completeSinceMillis()).isEqualTo(now - 2 * LockHistory.HOLDS_PER_LOCK_MAX);
+        assertThat(history.of(JOB, 0).completeSinceMillis()).isEqualTo(100);
+        assertThat(history.of(busy, 0).holds()).hasSize(LockHistory.HOLDS_PER_LOCK_MAX);
+        assertThat(history.of(busy, 0).completeSinceMillis()).isEqualTo(now - 2 * LockHistory.HOLDS_PER_LOCK_MAX);
     }
 
     @Test
@@ -116,7 +116,7 @@ final class LockHistoryTest {
         useNames(50_000, LeaseEnd.Reason.RELEASED);
 
         assertThat(holds()).containsExactly("lost 101 102 EXPIRED");
-        LockHistory.View evicted = history.of(Key.of("RELEASED0"));
+        LockHistory.View evicted = history.of(Key.of("RELEASED0"), 0);
         assertThat(evicted.holds()).isEmpty();
         assertThat(evicted.completeSinceMillis()).isBetween(103L, now - 1);
     }
@@ -124,12 +124,11 @@ final class LockHistoryTest {
     @Test
     @Tag("slow")
     void aMillionNamesStayWithinTheBound() {
+        long empty = liveHeapBytes();
         useNames(500_000, LeaseEnd.Reason.RELEASED);
         useNames(500_000, LeaseEnd.Reason.EXPIRED);
-        long full = liveHeapBytes();
-        history.replaced();
 
-        assertThat(full - liveHeapBytes())
+        assertThat(liveHeapBytes() - empty)
                 .isBetween(LockHistory.HEAP_BYTES_MAX / 2L, (long) LockHistory.HEAP_BYTES_MAX);
     }
 
@@ -139,7 +138,7 @@ final class LockHistoryTest {
             now++;
             Key name = Key.of(reason.name() + i);
             history.acquired(name, now, value, "user" + i);
-            history.ended(new LeaseEnd(now, "user" + i, name, value, reason, null));
+            history.ended(new LeaseEnd(now, "user" + i, name, value, reason, null, null, null));
         }
     }
 

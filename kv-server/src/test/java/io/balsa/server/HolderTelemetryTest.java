@@ -8,8 +8,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.balsa.audit.AuditEntry;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseEnd;
+import io.balsa.kv.ReleaseReason;
 import io.balsa.logging.ServerLog;
 import io.balsa.metrics.Metrics;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ final class HolderTelemetryTest {
     private final List<AuditEntry> audit = new ArrayList<>();
     private final Metrics metrics = new Metrics();
     private boolean isRecent = true;
-    private final HolderTelemetry telemetry = new HolderTelemetry(() -> isRecent, metrics, audit::add);
+    private final HolderTelemetry telemetry = new HolderTelemetry(() -> isRecent, () -> isRecent, metrics, audit::add);
 
     @BeforeEach
     void capture() {
@@ -38,8 +40,8 @@ final class HolderTelemetryTest {
     }
 
     private void end(String lock, LeaseEnd.Reason reason) {
-        telemetry.ended(
-                new LeaseEnd(7, "app", Key.of(lock), StandardCharsets.UTF_8.encode("host\nERROR"), reason, "ann"));
+        telemetry.ended(new LeaseEnd(
+                7, "app", Key.of(lock), StandardCharsets.UTF_8.encode("host\nERROR"), reason, "ann", null, null));
     }
 
     @Test
@@ -58,6 +60,28 @@ final class HolderTelemetryTest {
                 .anyMatch(line -> line.matches("lock 'b' expired because .* token 7, user 'app', value 'host.ERROR'"))
                 .anyMatch(line -> line.startsWith("lock 'c' expired at an unknown earlier time"));
         assertThat(metrics.scrape(null).text()).contains("balsa_locks_expired_total 101.0");
+    }
+
+    @Test
+    void onlyAbnormalReleasesAreCountedAndLogged() {
+        for (ReleaseReason.Cause cause : ReleaseReason.Cause.values()) {
+            telemetry.ended(new LeaseEnd(
+                    7,
+                    null,
+                    Key.of("job"),
+                    ByteBuffer.allocate(0),
+                    LeaseEnd.Reason.RELEASED,
+                    null,
+                    null,
+                    new ReleaseReason(cause, "why")));
+        }
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSize(4)
+                .anyMatch(line -> line.contains("its holder reported check_failed ('why')"));
+        assertThat(metrics.scrape(null).text())
+                .contains("balsa_locks_failed_total{cause=\"time_limit\"} 1.0")
+                .doesNotContain("resigned");
     }
 
     @Test

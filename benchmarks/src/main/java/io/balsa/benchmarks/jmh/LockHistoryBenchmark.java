@@ -118,7 +118,7 @@ public class LockHistoryBenchmark {
     public void historyOnly() {
         Key name = Key.of(nextName());
         history.acquired(name, next, value, null);
-        history.ended(new LeaseEnd(next, null, name, value, LeaseEnd.Reason.RELEASED, null));
+        history.ended(new LeaseEnd(next, null, name, value, LeaseEnd.Reason.RELEASED, null, null, null));
     }
 
     @Benchmark

@@ -15,18 +15,20 @@ import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.ReleaseReason;
 import io.balsa.lockhistory.Hold;
 import io.balsa.lockhistory.LockHistory;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/lock-history}: the recent holders of a lock, as this server has recorded them. */
 public final class LockHistoryService implements Service {
-    private static final Parameter NAME = new Parameter("name");
+    static final Parameter NAME = new Parameter("name");
 
     private final NodeGateway gateway;
     private final LockHistory history;
@@ -45,22 +47,26 @@ public final class LockHistoryService implements Service {
 
     /** Reads the lock first, which checks the caller's permission and waits until this server is up to date. */
     private void get(Exchange exchange) {
+        gateway.read(exchange, new Query.Lock(name(exchange), 0), this::found);
+    }
+
+    static Key name(Exchange exchange) {
         byte[] name = exchange.parameters().bytes(NAME);
         if (name == null) {
             throw new Refused(Problem.badRequest("missing parameter 'name': pass the name of a lock or election"));
         }
-        gateway.read(exchange, new Query.Lock(LeaseParameters.lockName(name), 0), this::found);
+        return LeaseParameters.lockName(name);
     }
 
     private void found(Exchange exchange, Query query, QueryResult result) {
         Key name = ((Query.Lock) query).name();
         Holder holder = ((QueryResult.Lock) result).holder();
-        LockHistory.View view = history.of(name);
-        if (holder == null || !view.holds().isEmpty()) {
+        LockHistory.View view = history.of(name, holder == null ? 0 : holder.fence());
+        if (holder == null || isRecorded(holder, view)) {
             send(exchange, name, view);
             return;
         }
-        // The holder is older than the history, so only its lease has the user.
+        // This server has not seen the hold start, so only its lease has the user.
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         exchange.delegate();
         gateway.responses.node.read(
@@ -70,11 +76,16 @@ public final class LockHistoryService implements Service {
                 leases -> exchange.resume(() -> sendUnrecorded(exchange, holder, leases)));
     }
 
+    private static boolean isRecorded(Holder holder, LockHistory.View view) {
+        return !view.holds().isEmpty() && view.holds().get(0).fence() >= holder.fence();
+    }
+
     private void sendUnrecorded(Exchange exchange, Holder holder, ReadResult leases) {
-        LockHistory.View view = history.of(holder.name()); // The hold may have ended meanwhile.
-        List<Hold> holds = view.holds().isEmpty()
-                ? List.of(Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN))
-                : view.holds();
+        LockHistory.View view = history.of(holder.name(), holder.fence()); // The hold may have ended meanwhile.
+        List<Hold> holds = new ArrayList<>(view.holds());
+        if (!isRecorded(holder, view)) {
+            holds.add(0, Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN));
+        }
         send(exchange, holder.name(), new LockHistory.View(holds, view.completeSinceMillis()));
     }
 
@@ -102,8 +113,15 @@ public final class LockHistoryService implements Service {
             json.nullable("user", hold.user());
             time(json, "start", hold.startMillis());
             time(json, "end", hold.endMillis());
-            json.field("state", hold.end() == null ? "held" : hold.end().name().toLowerCase(Locale.ROOT));
+            json.field("state", hold.state().name().toLowerCase(Locale.ROOT));
             json.nullable("endedBy", hold.endedBy());
+            String askedBy = hold.askedBy();
+            json.field("askedToStepDown", askedBy != null);
+            json.nullable("askedBy", askedBy == null || askedBy.isEmpty() ? null : askedBy);
+            ReleaseReason reported = hold.reported();
+            json.nullable(
+                    "reportedCause", reported == null ? null : reported.cause().apiName());
+            json.nullable("reportedText", reported == null ? null : reported.text());
             json.endObject();
         }
         json.endArray();

@@ -38,7 +38,7 @@ public final class LockService implements Service {
     private static final String LOCKS = "/v1/locks";
     private static final String LOCK = LOCKS + "/{name}";
 
-    private static final Parameter FENCE = new Parameter("fence");
+    static final Parameter FENCE = new Parameter("fence");
     /** The lease ID of a queue entry. The request waits until that entry holds the lock. */
     private static final Parameter PLACE = new Parameter("place");
 
@@ -97,14 +97,19 @@ public final class LockService implements Service {
                 Limits.REQUEST_BYTES_MAX, "the request body", body -> LockRequest.start(gateway, exchange, name, body));
     }
 
-    private void release(Exchange exchange) {
-        Key name = LeaseParameters.lockName(exchange.variable());
+    static long fence(Exchange exchange) {
         long fence = exchange.parameters().revision(FENCE);
         if (fence < 0) {
             throw new Refused(
                     Problem.badRequest(
                             "missing parameter 'fence': pass the holder's fencing token, which a GET request for the lock returns"));
         }
+        return fence;
+    }
+
+    private void release(Exchange exchange) {
+        Key name = LeaseParameters.lockName(exchange.variable());
+        long fence = fence(exchange);
         exchange.admit();
         gateway.write(
                 exchange,
@@ -164,7 +169,7 @@ public final class LockService implements Service {
      * Writes a holder and its queue. {@code waitersRequested} is the number of queue entries requested, which is one more than are
      * shown, or 0 to omit the queue.
      */
-    private static void fields(JsonBuffer json, Holder holder, int waitersRequested) {
+    static void fields(JsonBuffer json, Holder holder, int waitersRequested) {
         json.textField("name", holder.name().toBytes());
         json.field("fence", holder.fence());
         json.textField("value", CommonParameters.bytes(holder.value()));

@@ -40,6 +40,8 @@ public final class Problems {
             new Code(404, "lease_not_found", "The lease does not exist or has expired");
     private static final Code LOCK_HELD = new Code(409, "lock_held", "The lock is already held");
     private static final Code FENCE_LOST = new Code(409, "fence_lost", "The fencing token is not current");
+    private static final Code STEPPING_DOWN = new Code(409, "stepping_down", "The holder was asked to step down");
+    private static final Code NO_WAITER = new Code(409, "no_waiter", "No client waits for the lock");
     private static final Code NOT_HELD = new Code(404, "not_held", "The lock is not held");
     private static final Code NOT_A_NUMBER = new Code(409, "not_a_number", "The value cannot be incremented");
     private static final Code IDEMPOTENCY_KEY_REUSED =
@@ -326,6 +328,15 @@ public final class Problems {
     private static @Nullable Problem ofLeaseOrLock(Outcome outcome) {
         if (outcome instanceof Outcome.LeaseNotFound notFound) {
             return leaseNotFound(notFound.lease());
+        }
+        if (outcome instanceof Outcome.SteppingDown asked) {
+            return Problem.of(
+                    STEPPING_DOWN,
+                    "the holder of lease " + asked.lease()
+                            + " was asked to step down; stop its work and release the lock");
+        }
+        if (outcome instanceof Outcome.NoWaiter) {
+            return Problem.of(NO_WAITER, "no other client waits for the lock; start another candidate first");
         }
         if (outcome instanceof Outcome.LockHeld held) {
             return lockHeld(held.fence(), held.value());

@@ -44,7 +44,11 @@ public final class LockHistoryQuery {
         return responses.stream()
                 .filter(Response::isOk)
                 .map(Response::body)
-                .max(COMPLETENESS)
+                .max(
+                        consistency == Consistency.STALE
+                                ? Comparator.comparingLong(LockHistoryQuery::progress)
+                                        .thenComparing(COMPLETENESS)
+                                : COMPLETENESS)
                 .orElseThrow(() -> new IllegalStateException("no server returned the lock's history: "
                         + responses.stream()
                                 .map(LockHistoryQuery::explain)
@@ -75,6 +79,15 @@ public final class LockHistoryQuery {
             }
             return responses;
         }
+    }
+
+    /** Returns a number that grows with each start and end of a hold, and so is lower on a lagging server. */
+    private static long progress(JsonObject history) {
+        return history.objects("holders").stream()
+                .findFirst()
+                .map(newest ->
+                        2 * newest.number("fence", 0) + (newest.text("state").equals("held") ? 0 : 1))
+                .orElse(0L);
     }
 
     private static int knownTimes(JsonObject history) {

@@ -5,6 +5,7 @@ import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
+import io.balsa.client.internal.support.Tenure;
 import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,8 @@ public final class ElectCommand extends LockedCommand {
                 if (exit.isPresent()) {
                     return exit.getAsInt();
                 }
-                if (System.nanoTime() - start > STABLE_NANOS) {
+                if (System.nanoTime() - start > STABLE_NANOS
+                        || (held instanceof Tenure tenure && tenure.isAskedToStepDown())) {
                     delayMillis = DELAY_MILLIS_MIN;
                 }
             }

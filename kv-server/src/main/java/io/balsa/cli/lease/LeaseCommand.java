@@ -179,7 +179,13 @@ public final class LeaseCommand {
         }
     }
 
-    @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Revoke a lease and delete its keys.")
+    @Command(
+            name = "revoke",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Revoke a lease and delete its keys.",
+                "If it holds a lock, the next holder starts while the old one may still be running. To move a leader safely, use 'balsa step-down'."
+            })
     static final class Revoke extends NativeLeaseCommand {
         Revoke() {
             super("revoke");

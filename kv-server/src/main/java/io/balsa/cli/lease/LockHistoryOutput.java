@@ -9,13 +9,14 @@ import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.StringJoiner;
 
 /** Prints a response of {@code /v1/lock-history}. */
 final class LockHistoryOutput {
     private LockHistoryOutput() {}
 
-    static void text(PrintWriter out, JsonObject history) {
-        Table table = new Table("FENCE", "START", "END", "STATE", "USER", "VALUE");
+    static void text(PrintWriter out, JsonObject history, boolean isStale) {
+        Table table = new Table("FENCE", "START", "END", "STATE", "USER", "VALUE", "REASON");
         for (JsonObject hold : history.objects("holders")) {
             String state = hold.text("state");
             boolean isEndedByOther =
@@ -24,13 +25,28 @@ final class LockHistoryOutput {
                     hold.text("fence"),
                     time(hold, "start"),
                     state.equals("held") ? "-" : time(hold, "end"),
-                    isEndedByOther ? state + " by " + hold.text("endedBy") : state,
+                    isEndedByOther
+                            ? state + " by " + hold.text("endedBy")
+                            : isStale && state.equals("held") ? "last known" : state,
                     LocksCommand.orDash(hold.text("user")),
-                    LocksCommand.orDash(hold.text("value")));
+                    LocksCommand.orDash(hold.text("value")),
+                    reason(hold));
         }
         table.print(out);
         out.println("Recorded by " + ExitCodes.oneLine(history.text("server")) + "; complete since "
                 + time(history, "completeSince") + ".");
+    }
+
+    private static String reason(JsonObject hold) {
+        StringJoiner reason = new StringJoiner("; ").setEmptyValue("-");
+        if (hold.isTrue("askedToStepDown")) {
+            reason.add("asked to step down" + (hold.has("askedBy") ? " by " + hold.text("askedBy") : ""));
+        }
+        if (hold.has("reportedCause")) {
+            String text = hold.text("reportedText");
+            reason.add("holder reports " + hold.text("reportedCause") + (text.isEmpty() ? "" : ": " + text));
+        }
+        return ExitCodes.oneLine(reason.toString());
     }
 
     private static String time(JsonObject object, String field) {
@@ -45,6 +61,8 @@ final class LockHistoryOutput {
                 json.writeStartObject();
                 json.writeNumberField("fence", hold.number("fence", 0));
                 copy(hold, json, "value", "user", "start", "end", "state", "endedBy");
+                json.writeBooleanField("askedToStepDown", hold.isTrue("askedToStepDown"));
+                copy(hold, json, "askedBy", "reportedCause", "reportedText");
                 json.writeEndObject();
             }
             json.writeEndArray();

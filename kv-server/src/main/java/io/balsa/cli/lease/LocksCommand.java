@@ -8,6 +8,7 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
+import io.balsa.client.Consistency;
 import io.balsa.client.Holder;
 import io.balsa.client.ListQuery;
 import io.balsa.client.LockInfo;
@@ -91,7 +92,7 @@ public final class LocksCommand extends ClientCommand {
         if (json()) {
             LockHistoryOutput.json(line().getOut(), found);
         } else {
-            LockHistoryOutput.text(line().getOut(), found);
+            LockHistoryOutput.text(line().getOut(), found, clientOptions().consistency() == Consistency.STALE);
             adviseValue(holders.stream().anyMatch(hold -> hold.text("value").isEmpty()));
         }
         if (holders.isEmpty()) {

@@ -15,6 +15,11 @@ interface Job extends AutoCloseable {
     /** Returns the exit code of the command itself once it has exited; 128 + N for signal N. */
     OptionalInt exitCode();
 
+    /** Returns whether a signal is known to have ended the command. */
+    default boolean wasKilled() {
+        return false;
+    }
+
     /**
      * Lets the job run until the renewed lease's {@code expiry}. Returns false if the job may already have been stopped
      * at the previous expiry.

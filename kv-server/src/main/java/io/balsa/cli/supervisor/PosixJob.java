@@ -50,6 +50,7 @@ final class PosixJob implements Job {
 
     private int pid;
     private OptionalInt exitCode = OptionalInt.empty();
+    private boolean wasKilled;
     private boolean withDaemons;
     private boolean isInterruptForwarded;
     private boolean isInterrupted;
@@ -114,6 +115,7 @@ final class PosixJob implements Job {
                 }
             } else if (child == pid && exitCode.isEmpty()) {
                 exitCode = OptionalInt.of(signal == 0 ? value : ExitCodes.SIGNAL + signal);
+                wasKilled = signal != 0;
                 commandExited(signal);
             } else if (child == groupLeader) {
                 groupLeader = 0;
@@ -140,6 +142,11 @@ final class PosixJob implements Job {
     @Override
     public OptionalInt exitCode() {
         return exitCode;
+    }
+
+    @Override
+    public boolean wasKilled() {
+        return wasKilled;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static jnr.constants.platform.Signal.SIGTERM;
 
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.Lease;
+import io.balsa.client.internal.support.Tenure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +96,7 @@ public final class Supervisor implements AutoCloseable {
             return supervise(job, lease, expiry, leftovers);
         } catch (StartException failed) {
             report.accept(ExitCodes.oneLine(failed.getMessage()));
+            explain(lease, Tenure.Cause.FAILED, "the program could not be started");
             return OptionalInt.of(failed.exitCode);
         } finally {
             signals.jobEnds();
@@ -132,6 +134,7 @@ public final class Supervisor implements AutoCloseable {
             expiry = renewed;
             if (!isRunning) {
                 completed = job;
+                explainExit(job, lease);
                 return job.exitCode();
             }
             long outlived = System.nanoTime() - commandSeenAt;
@@ -152,6 +155,27 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
+    private void explainExit(Job job, Lease lease) {
+        int code = job.exitCode().orElseThrow();
+        Signal request = signals.exitRequest();
+        if (request != null) {
+            explain(lease, Tenure.Cause.RESIGNED, "balsa received " + request.name());
+        } else if (job.wasKilled()) {
+            explain(lease, Tenure.Cause.FAILED, "the program was killed by signal " + (code - ExitCodes.SIGNAL));
+        } else {
+            explain(
+                    lease,
+                    code == 0 ? Tenure.Cause.EXITED : Tenure.Cause.FAILED,
+                    "the program exited with code " + code);
+        }
+    }
+
+    private static void explain(Lease lease, Tenure.Cause cause, String text) {
+        if (lease instanceof Tenure tenure) {
+            tenure.explain(cause, text);
+        }
+    }
+
     private void stopAfterLoss(Job job, Lease lease, long expiry) throws InterruptedException {
         signals.jobEnds();
         long now = System.nanoTime();
@@ -159,15 +183,19 @@ public final class Supervisor implements AutoCloseable {
         // machine, restart it so that the command can clean up.
         long graceStart = now - expiry > 0 && now - expiry < grace.toNanos() ? expiry : now;
         job.terminate(graceStart);
-        job.print(() -> report.accept("lost the lock; stopping the command"));
+        boolean isAsked = lease instanceof Tenure tenure && tenure.isAskedToStepDown();
+        job.print(() -> report.accept((isAsked ? "asked to step down" : "lost the lock") + "; stopping the command"));
         while (job.poll()) {
             if (System.nanoTime() - graceStart > grace.toNanos()) {
                 job.kill();
             }
             signals.forwardTo(job, STOP_POLL_MILLIS);
         }
-        String cause = causeOfLoss(job, lease);
-        job.print(() -> report.accept("cause: " + cause));
+        if (!isAsked) {
+            String cause = causeOfLoss(job, lease);
+            explain(lease, Tenure.Cause.NOT_RENEWED, cause);
+            job.print(() -> report.accept("cause: " + cause));
+        }
     }
 
     /**

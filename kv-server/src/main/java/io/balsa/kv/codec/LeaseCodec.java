@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
  *   kind:1 = 31  GrantEtcd  id:8 | ttlMillis:8
  *   kind:1 = 32  KeepAlive of an etcd lease, as 12
  *   kind:1 = 33  End of an etcd lease, as 13
+ *   kind:1 = 49  StepDown   nameLength:2 | name | fence:8
  * </pre>
  */
 final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
@@ -28,6 +29,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     private static final byte GRANT_ETCD = 31;
     private static final byte KEEP_ALIVE_ETCD = 32;
     private static final byte REVOKE_ETCD = 33;
+    private static final byte STEP_DOWN = 49;
 
     private final byte[] head;
 
@@ -76,6 +78,15 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     }
 
     @Override
+    public ByteBuffer onStepDown(LeaseCommand.StepDown stepDown) {
+        byte[] name = stepDown.name().sharedBytes();
+        return begin(STEP_DOWN, 2 + name.length + 8)
+                .putShort((short) name.length)
+                .put(name)
+                .putLong(stepDown.fence());
+    }
+
+    @Override
     public ByteBuffer onElapsed(LeaseCommand.Elapsed elapsed) {
         return begin(ELAPSED, 4).putInt(elapsed.millis());
     }
@@ -92,6 +103,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
             case ACQUIRE ->
                 new LeaseCommand.Acquire(
                         CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in));
+            case STEP_DOWN -> new LeaseCommand.StepDown(CommandCodec.readKey(in), in.getLong());
             case ELAPSED -> new LeaseCommand.Elapsed(in.getInt());
             default -> throw new MalformedCommandException("unknown command type " + kind);
         };

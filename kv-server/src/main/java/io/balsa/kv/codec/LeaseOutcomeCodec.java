@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
  *   kind 15  LockHeld       fence:8 | value, to the end
  *   kind 16  FenceLost      holder:8
  *   kind 20  LeaseExists    lease:8
+ *   kind 23  SteppingDown   lease:8
+ *   kind 24  NoWaiter       fence:8
  * </pre>
  */
 final class LeaseOutcomeCodec {
@@ -26,6 +28,8 @@ final class LeaseOutcomeCodec {
     private static final byte LOCK_HELD = 15;
     private static final byte FENCE_LOST = 16;
     private static final byte LEASE_EXISTS = 20;
+    private static final byte STEPPING_DOWN = 23;
+    private static final byte NO_WAITER = 24;
 
     private LeaseOutcomeCodec() {}
 
@@ -42,6 +46,8 @@ final class LeaseOutcomeCodec {
         }
         if (outcome instanceof Outcome.LeaseNotFound
                 || outcome instanceof Outcome.LeaseExists
+                || outcome instanceof Outcome.SteppingDown
+                || outcome instanceof Outcome.NoWaiter
                 || outcome instanceof Outcome.FenceLost) {
             return 8;
         }
@@ -70,6 +76,10 @@ final class LeaseOutcomeCodec {
             begin(FENCE_LOST, outcome, out).putLong(lost.holder());
         } else if (outcome instanceof Outcome.LeaseExists exists) {
             begin(LEASE_EXISTS, outcome, out).putLong(exists.lease());
+        } else if (outcome instanceof Outcome.SteppingDown asked) {
+            begin(STEPPING_DOWN, outcome, out).putLong(asked.lease());
+        } else if (outcome instanceof Outcome.NoWaiter alone) {
+            begin(NO_WAITER, outcome, out).putLong(alone.fence());
         } else {
             throw new AssertionError("no format for " + outcome);
         }
@@ -95,6 +105,8 @@ final class LeaseOutcomeCodec {
             }
             case FENCE_LOST -> new Outcome.FenceLost(revision, in.getLong());
             case LEASE_EXISTS -> new Outcome.LeaseExists(revision, in.getLong());
+            case STEPPING_DOWN -> new Outcome.SteppingDown(revision, in.getLong());
+            case NO_WAITER -> new Outcome.NoWaiter(revision, in.getLong());
             default -> throw new AssertionError("unknown stored outcome type " + kind);
         };
     }

@@ -223,6 +223,12 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onStepDown(LeaseCommand.StepDown stepDown) {
+        return onFenced(
+                new Command.Fenced(stepDown.name(), stepDown.fence(), new LeaseCommand.Revoke(stepDown.fence())));
+    }
+
+    @Override
     public Boolean onElapsed(LeaseCommand.Elapsed elapsed) {
         return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
     }

@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.HolderListener;
 import io.balsa.kv.LeaseEnd;
+import io.balsa.kv.ReleaseReason;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Set;
@@ -34,11 +35,28 @@ final class HolderEvents {
         }
     }
 
-    void ended(StoredLease lease, LeaseEnd.Reason reason, @Nullable String endedBy) {
+    void askedToStepDown(StoredLease holder, String user) {
+        StoredLease.QueueEntry entry = Objects.requireNonNull(holder.queueEntry());
+        listener.askedToStepDown(entry.name(), holder.id(), entry.value(), holder.owner(), user);
+    }
+
+    void ended(
+            StoredLease lease,
+            LeaseEnd.Reason reason,
+            @Nullable String endedBy,
+            @Nullable String askedBy,
+            @Nullable ReleaseReason reported) {
         StoredLease.QueueEntry entry = lease.queueEntry();
         ByteBuffer holderValue =
                 entry != null && entry.previous() == 0 && !passedOver.remove(lease.id()) ? entry.value() : null;
         listener.ended(new LeaseEnd(
-                lease.id(), lease.owner(), entry == null ? null : entry.name(), holderValue, reason, endedBy));
+                lease.id(),
+                lease.owner(),
+                entry == null ? null : entry.name(),
+                holderValue,
+                reason,
+                endedBy,
+                askedBy,
+                reported));
     }
 }

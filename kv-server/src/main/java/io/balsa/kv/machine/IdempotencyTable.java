@@ -74,6 +74,9 @@ final class IdempotencyTable {
             return earlier;
         }
         Outcome outcome = idempotent.command().accept(application);
+        if (outcome instanceof Outcome.SteppingDown || outcome instanceof Outcome.NoWaiter) {
+            return outcome; // An older release that restores a backup could not decode these.
+        }
         store(Tables.idempotencyId(scope(user), idempotent.id()), hash(CommandCodec.withoutCaller(bytes)), outcome);
         return outcome;
     }

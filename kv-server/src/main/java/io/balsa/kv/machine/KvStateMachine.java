@@ -8,6 +8,7 @@ import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HolderListener;
+import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
@@ -179,7 +180,7 @@ public final class KvStateMachine {
     }
 
     public RenewalForecast renewalForecast() {
-        return new RenewalForecast(state, pending, leaseTable, access, rules, revision, this::isPermitted);
+        return new RenewalForecast(state, pending, leaseTable, locks, access, rules, revision, this::isPermitted);
     }
 
     /** Returns whether an entry is partly applied. Until it completes, no key may be read and no entry applied. */
@@ -409,6 +410,7 @@ public final class KvStateMachine {
         private final ByteBuffer bytes;
         private final @Nullable String user;
         private final boolean isFromServer;
+        private @Nullable IdempotencyKey idempotencyKey;
 
         /** Creates the dispatcher for one log entry, whose complete encoded command is {@code bytes}. */
         Dispatcher(ByteBuffer bytes, @Nullable String user, boolean isFromServer) {
@@ -437,6 +439,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onIdempotent(Command.Idempotent idempotent) {
+            idempotencyKey = idempotent.id();
             return idempotency.applyOnce(idempotent, bytes, user, this);
         }
 
@@ -489,7 +492,8 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onLease(LeaseCommand command) {
-            return command.accept(new Leases(leaseTable, locks, keys, revision, statistics, owner(), isFromServer));
+            return command.accept(
+                    new Leases(leaseTable, locks, keys, revision, statistics, owner(), isFromServer, idempotencyKey));
         }
 
         private @Nullable String owner() {

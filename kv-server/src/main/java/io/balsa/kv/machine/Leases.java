@@ -1,9 +1,12 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseEnd;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.ReleaseReason;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Applies lease and lock commands. Owned by the state machine's thread. */
@@ -22,6 +25,8 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
 
     /** Whether a server proposed the command with its own credential. */
     private final boolean isFromServer;
+    /** The command's idempotency key, which may contain a {@code ReleaseReason}, or null. */
+    private final @Nullable IdempotencyKey idempotencyKey;
 
     Leases(
             LeaseTable leases,
@@ -30,7 +35,8 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             Revision revision,
             LeaseStatistics statistics,
             @Nullable String owner,
-            boolean isFromServer) {
+            boolean isFromServer,
+            @Nullable IdempotencyKey idempotencyKey) {
         this.leases = leases;
         this.locks = locks;
         this.keys = keys;
@@ -38,6 +44,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         this.statistics = statistics;
         this.owner = owner;
         this.isFromServer = isFromServer;
+        this.idempotencyKey = idempotencyKey;
     }
 
     @Override
@@ -71,6 +78,9 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         StoredLease lease = leases.findAlive(keepAlive.lease(), keepAlive.kind());
         if (lease == null) {
             return new Outcome.LeaseNotFound(revision.last(), keepAlive.lease());
+        }
+        if (locks.askedBy(lease) != null) {
+            return new Outcome.SteppingDown(revision.last(), lease.id());
         }
         long deadline = leases.deadline(keepAlive.waitMillis() + lease.ttlMillis());
         if (deadline > lease.deadline()) {
@@ -109,6 +119,24 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             locks.holders.reachedHead(lease, true);
         }
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
+    }
+
+    @Override
+    public Outcome onStepDown(LeaseCommand.StepDown stepDown) {
+        long current = locks.holder(stepDown.name());
+        StoredLease holder = current == stepDown.fence() ? leases.find(current) : null;
+        if (holder == null) {
+            return new Outcome.FenceLost(revision.last(), current);
+        }
+        if (locks.askedBy(holder) == null) {
+            if (!locks.hasWaiter(holder)) {
+                return new Outcome.NoWaiter(revision.last(), current);
+            }
+            String user = Objects.requireNonNullElse(owner, "");
+            locks.askToStepDown(stepDown.name(), user);
+            locks.holders.askedToStepDown(holder, user);
+        }
+        return new Outcome.Ended(revision.last(), 0, 0);
     }
 
     /**
@@ -150,13 +178,17 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     }
 
     private void reportEnd(StoredLease lease) {
+        boolean isForeign = owner != null && lease.owner() != null && !owner.equals(lease.owner());
+        String askedBy = locks.askedBy(lease);
+        ReleaseReason reported =
+                isForeign || idempotencyKey == null ? null : ReleaseReason.inKey(idempotencyKey.text());
         if (leases.isExpired(lease)) {
-            locks.holders.ended(lease, LeaseEnd.Reason.EXPIRED, null);
+            locks.holders.ended(lease, LeaseEnd.Reason.EXPIRED, null, askedBy, reported);
         } else if (isFromServer) {
-            locks.holders.ended(lease, LeaseEnd.Reason.ABANDONED, null);
+            locks.holders.ended(lease, LeaseEnd.Reason.ABANDONED, null, askedBy, null);
         } else {
-            boolean isForeign = owner != null && lease.owner() != null && !owner.equals(lease.owner());
-            locks.holders.ended(lease, isForeign ? LeaseEnd.Reason.REVOKED : LeaseEnd.Reason.RELEASED, owner);
+            locks.holders.ended(
+                    lease, isForeign ? LeaseEnd.Reason.REVOKED : LeaseEnd.Reason.RELEASED, owner, askedBy, reported);
         }
     }
 }

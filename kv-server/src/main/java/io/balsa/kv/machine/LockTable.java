@@ -5,6 +5,7 @@ import io.balsa.kv.Key;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.Waiter;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockTable {
     private static final int LAST_AT = 8;
+    private static final int STEP_DOWN_AT = 16;
+    private static final int WAITERS_EXAMINED_MAX = 100;
     private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     final HolderEvents holders = new HolderEvents();
@@ -93,7 +96,7 @@ final class LockTable {
             return new StoredLease.QueueEntry(0, 0, name, value);
         }
         leases.update(last, last.withQueueEntry(queueEntryOf(last).withNext(id)));
-        records.put(record, queue, Tables.numbers(Tables.number(queue, 0), id));
+        records.put(record, queue, withLast(queue, id));
         return new StoredLease.QueueEntry(last.id(), 0, name, value);
     }
 
@@ -148,7 +151,38 @@ final class LockTable {
         }
         long first = previous == null && next != null ? next.id() : Tables.number(queue, 0);
         long last = next == null && previous != null ? previous.id() : Tables.number(queue, LAST_AT);
-        records.put(record, queue, Tables.numbers(first, last));
+        records.put(record, queue, previous == null ? Tables.numbers(first, last) : withLast(queue, last));
+    }
+
+    /** Returns a lock's record with another last lease. The holder stays, and so does a request to step down. */
+    private static byte[] withLast(byte[] queue, long last) {
+        byte[] changed = queue.clone();
+        ByteBuffer.wrap(changed).putLong(LAST_AT, last);
+        return changed;
+    }
+
+    /** Returns whether a lease that has not expired waits behind the holder. */
+    boolean hasWaiter(StoredLease holder) {
+        return !waitersAfter(holder, WAITERS_EXAMINED_MAX).isEmpty();
+    }
+
+    /** Marks the lock's holder, which must not be marked yet. {@code user} is empty without authentication. */
+    void askToStepDown(Key name, String user) {
+        byte[] record = Tables.lockRecord(name);
+        byte[] queue = Objects.requireNonNull(records.get(record));
+        byte[] marked = new byte[STEP_DOWN_AT + 1 + user.length()];
+        ByteBuffer.wrap(marked).put(queue).put((byte) 1).put(user.getBytes(StandardCharsets.US_ASCII));
+        records.put(record, queue, marked);
+    }
+
+    /** Returns the user who asked the lease to step down, an empty string if that is unknown, or null if none did. */
+    @Nullable
+    String askedBy(StoredLease lease) {
+        StoredLease.QueueEntry entry = lease.queueEntry();
+        byte[] queue = entry == null || entry.previous() != 0 ? null : records.get(Tables.lockRecord(entry.name()));
+        return queue == null || queue.length == STEP_DOWN_AT
+                ? null
+                : new String(queue, STEP_DOWN_AT + 1, queue.length - STEP_DOWN_AT - 1, StandardCharsets.US_ASCII);
     }
 
     /**

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * succeed. It changes no state. Owned by the state machine's thread.
  *
  * <p>A lease ends only by expiry, by revocation, or with its last key if a put created it. A caller loses the right to
- * renew it only by a change of access, or when another user attaches a key that the caller may not write. A renewal that
- * would succeed in the applied state therefore succeeds at its own index, unless an entry in between does one of these.
+ * renew it only by a request to step down, a change of access, or when another user attaches a key that the caller
+ * may not write. A renewal that would succeed in the applied state therefore succeeds at its own index,
+ * unless an entry in between does one of these.
  */
 public final class RenewalForecast {
     /** What the examined entries do to one lease. An index is 0 if there is no such entry. */
@@ -43,6 +44,7 @@ public final class RenewalForecast {
     private final State state;
     private final PendingSteps pending;
     private final LeaseTable leases;
+    private final LockTable locks;
     private final AccessTable access;
     private final VersionRules rules;
     private final Revision revision;
@@ -61,6 +63,7 @@ public final class RenewalForecast {
             State state,
             PendingSteps pending,
             LeaseTable leases,
+            LockTable locks,
             AccessTable access,
             VersionRules rules,
             Revision revision,
@@ -68,6 +71,7 @@ public final class RenewalForecast {
         this.state = state;
         this.pending = pending;
         this.leases = leases;
+        this.locks = locks;
         this.access = access;
         this.rules = rules;
         this.revision = revision;
@@ -117,6 +121,8 @@ public final class RenewalForecast {
             Effects revoked = change(revoke.lease());
             revoked.revokeIndex = examinedIndex;
             revoked.renewedDeadline = 0; // An etcd client may grant another lease with this ID.
+        } else if (inner instanceof LeaseCommand.StepDown stepDown) {
+            change(stepDown.fence()).revokeIndex = examinedIndex;
         } else if (inner instanceof AccessCommand) {
             accessChangeIndex = examinedIndex;
         } else if (command instanceof Command.Authenticated by) {
@@ -129,6 +135,7 @@ public final class RenewalForecast {
         StoredLease lease = leases.findAlive(renewal.lease(), renewal.kind());
         Effects earlier = effects.getOrDefault(renewal.lease(), NO_EFFECTS);
         if (lease == null
+                || locks.askedBy(lease) != null
                 || mayEnd(lease, earlier)
                 || mayLosePermission(caller, earlier)
                 || !isPermitted.test(command)) {

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   leases             05 | lease:8              StoredLease
  *   keys of a lease    06 | lease:8 | key        empty
  *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
+ *                                                [ | 01 | the user who asked the holder to step down, if known ]
  *   access             08 | 01 | name            a role (AccessCodec)
  *                      08 | 02 | name            a user's roles: names (AccessCodec)
  *                      08 | 03 | SHA-256:32      a token: its user [ | 00 | details (AccessCodec) [ | salt ] ]

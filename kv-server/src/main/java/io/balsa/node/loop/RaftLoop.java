@@ -504,6 +504,12 @@ public final class RaftLoop {
         return recentCommits.contains(entry.term(), entry.index(), nanoClock.getAsLong());
     }
 
+    /** Like {@link #isApplyingRecentEntry}, for any entry that was committed since this server started. */
+    public boolean isApplyingNewEntry() {
+        LogEntry entry = applier.current();
+        return recentCommits.isSinceStart(entry.term(), entry.index());
+    }
+
     NodeStatus.Leadership leadership() {
         return leader.status();
     }

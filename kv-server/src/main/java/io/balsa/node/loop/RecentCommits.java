@@ -18,6 +18,9 @@ final class RecentCommits {
     /** The term of the last report, or 0 before the first. */
     private long term;
 
+    private long firstTerm;
+    private long firstIndex;
+    private long reportIndex;
     private long reportNanos;
     private long trustedFromNanos;
     private long lastOldIndex;
@@ -30,12 +33,18 @@ final class RecentCommits {
 
     /** Notes the commit index of the leader, which may be this server. */
     void leaderCommitted(long leaderTerm, long index, boolean isSelf, long nowNanos) {
+        if (term == 0) {
+            firstTerm = leaderTerm;
+            firstIndex = isSelf ? 0 : index;
+        }
         if (term == 0 || (isSelf && leaderTerm != term)) {
             trustedFromNanos = nowNanos;
             sampleNanos = nowNanos;
             lastOldIndex = isSelf ? 0 : index;
         } else if (nowNanos - reportNanos > gapNanos) {
-            trustedFromNanos = nowNanos + DRAIN_NANOS;
+            // A leader sees its own commits as they happen.
+            trustedFromNanos = isSelf ? nowNanos : nowNanos + DRAIN_NANOS;
+            lastOldIndex = Math.max(lastOldIndex, reportIndex);
         }
         if (nowNanos - trustedFromNanos < 0) {
             lastOldIndex = Math.max(lastOldIndex, index);
@@ -46,7 +55,13 @@ final class RecentCommits {
             sampleNanos = nowNanos;
         }
         term = leaderTerm;
+        reportIndex = index;
         reportNanos = nowNanos;
+    }
+
+    /** Returns whether an entry was committed after this server first heard from a leader, so that it is no replay. */
+    boolean isSinceStart(long entryTerm, long index) {
+        return term != 0 && entryTerm >= firstTerm && index > firstIndex;
     }
 
     /** Returns whether an entry is recent. That of an earlier term is not: its leader may have committed it long ago. */

@@ -34,7 +34,7 @@ import org.lmdbjava.Meta;
  *   log/        an LMDB environment: entries, term and vote; the file tail is the write-ahead log
  *   state/      an LMDB environment: the keys and values, as of the last checkpoint
  *   state.new/  a snapshot that is being received; cleared at each start
- *   journal/    an LMDB environment: the recent elections, for diagnostics only
+ *   journal/    for diagnostics only: an LMDB environment with the recent elections, and the lock history in "locks"
  *   peer-versions, outdated-peers  what this server has learned about the other members; optional
  *   reserve     reserved space, released so that deletes succeed on a full disk
  *   native/     the libraries of LMDB and Netty, unpacked from the jar (except on Windows); cleared at each start

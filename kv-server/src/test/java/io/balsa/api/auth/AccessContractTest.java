@@ -97,6 +97,7 @@ class AccessContractTest {
         String method = route.substring(0, route.indexOf(' '));
         String target = route.substring(method.length() + 1)
                 .replace("/lock-history", "/lock-history?name={key}")
+                .replace("/step-down", "/step-down?fence=1&name={key}")
                 .replace("{key}", key)
                 .replace("{name}", route.contains("/locks") ? key : "nobody")
                 .replace("{term}", "7")
@@ -126,8 +127,8 @@ class AccessContractTest {
             boolean isForViewers = isOpen || entry.getValue() == RoutePermission.VIEW;
             // Anybody may have a lease, or look for one that is not there.
             boolean isForUsers = isOpen || entry.getValue() == RoutePermission.USER || route.contains("/v1/leases");
-            boolean isForApps =
-                    isForUsers || route.matches("\\w+ /v1/(kv|versions|batch|txn|watch|locks|lock-history).*");
+            boolean isForApps = isForUsers
+                    || route.matches("\\w+ /v1/(kv|versions|batch|txn|watch|locks|lock-history|step-down).*");
             assertThat(isDenied(ask("stranger", route, "app/1")))
                     .as("%s, a stranger", route)
                     .isEqualTo(!isOpen);

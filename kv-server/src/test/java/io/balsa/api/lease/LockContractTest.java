@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code /v1/locks} and {@code If-Fence} promise; each answer is also held against the OpenAPI document. */
@@ -277,12 +278,59 @@ class LockContractTest {
         }
     }
 
+    private static Response post(String target) {
+        return server.send("POST", target, new byte[0]);
+    }
+
+    @Test
+    void stepDownStopsRenewalsButKeepsTheDeadline() throws Exception {
+        long first = fence(acquire("moved"));
+        String stepDown = "/v1/step-down?name=moved&fence=" + first;
+        String renewal = "/v1/leases/" + first + "/keepalive";
+        assertThat(post(stepDown).code()).isEqualTo("no_waiter");
+        assertThat(post(renewal).status()).isEqualTo(200);
+        CompletableFuture<Response> second = waiting("moved?wait=60s");
+
+        assertThat(post(stepDown + "&wait=1ms").status()).isEqualTo(202);
+        server.delete("/v1/leases/" + acquire("moved?queue").json().path("lease"));
+        assertThat(post(renewal).code()).as("after the queue has changed").isEqualTo("stepping_down");
+        server.node.advanceLeaseTime(15_000);
+        assertThat(server.get("/v1/locks/moved").json().path("fence").asLong()).isEqualTo(first);
+        server.node.advanceLeaseTime(10);
+
+        long successor = fence(second.get());
+        assertThat(post(stepDown).code()).isEqualTo("fence_lost");
+        assertThat(post("/v1/leases/" + successor + "/keepalive").status()).isEqualTo(200);
+        assertThat(server.get("/v1/lock-history?name=moved").json().findValuesAsText("askedToStepDown"))
+                .containsExactly("false", "true");
+        release("moved", successor);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "reason/1/check_failed/gr%C3%B6%C3%9Fe+a/b%0A%1Bc, check_failed, größe a/b  c",
+        "reason/2/failed/100%, failed, 100%",
+        "reason/3/exited, exited, ''",
+        "reason/4/newer/text, null, null",
+        "reason/, null, null"
+    })
+    void releaseSucceedsWhateverItsReason(String key, String cause, String text) {
+        assertThat(server.delete("/v1/locks/why?fence=" + fence(acquire("why")), "Idempotency-Key", key)
+                        .status())
+                .isEqualTo(200);
+        JsonNode hold =
+                server.get("/v1/lock-history?name=why").json().path("holders").path(0);
+        assertThat(hold.path("reportedCause").asText()).isEqualTo(cause);
+        assertThat(hold.path("reportedText").asText()).isEqualTo(text);
+    }
+
     @Test
     void historyListsHoldersNewestFirstIncludingOneThatPredatesIt() {
         String history = "/v1/lock-history?name=past%2F..%2Fa";
         assertThat(server.get(history).json().path("holders")).isEmpty();
+        server.node.recordsHolders(false);
         long first = fence(acquire("past%2F..%2Fa"));
-        server.node.lockHistory.replaced();
+        server.node.recordsHolders(true);
         JsonNode unrecorded = server.get(history).json().path("holders").path(0);
         assertThat(unrecorded.path("fence").asLong()).isEqualTo(first);
         assertThat(unrecorded.path("start").isNull()).isTrue();

@@ -87,10 +87,12 @@ final class LocksCommandTest {
     void historyShowsHowEachHolderEnded() {
         String body = "{\"name\":\"job\",\"server\":\"n2\",\"completeSince\":\"2026-06-15T10:00:00Z\",\"holders\":["
                 + "{\"fence\":57,\"value\":\"a\\n\",\"user\":\"app\",\"start\":null,\"end\":\"2026-06-15T11:00:00Z\","
-                + "\"state\":\"revoked\",\"endedBy\":\"ann\"}]}";
+                + "\"state\":\"revoked\",\"endedBy\":\"ann\",\"askedToStepDown\":true,\"askedBy\":\"bob\","
+                + "\"reportedCause\":\"failed\",\"reportedText\":\"why\"}]}";
         assertThat(history(200, body, "table")).isZero();
         assertThat(terminal.out())
-                .containsPattern("57 +unknown +2026-06-\\S+ +revoked by ann +app +a\\\\n\n")
+                .containsPattern(
+                        "57 +unknown +2026-06-\\S+ +revoked by ann +app +a\\\\n +asked to step down by bob; holder reports failed: why\n")
                 .contains("Recorded by n2; complete since 2026-06-");
         assertThat(history(200, body, "json")).isZero();
         assertThat(terminal.out().lines()).containsExactly(body);

@@ -54,6 +54,7 @@ class EveryCommandTest {
             new LeaseCommand.GrantEtcd(-7, 1_000),
             new LeaseCommand.KeepAlive(7, 10),
             new LeaseCommand.Revoke(7),
+            new LeaseCommand.StepDown(KEY, 7),
             new LeaseCommand.Acquire(KEY, 1_000, 10, VALUE),
             new LeaseCommand.Elapsed(10),
             new AccessCommand.SetAuthEnabled(true, TOKEN),

@@ -30,6 +30,8 @@ class OutcomeCodecTest {
             new Outcome.FutureRevision(17),
             new Outcome.Compacted(18, 3),
             new Outcome.LeaseExists(19, -1),
+            new Outcome.SteppingDown(19, 7),
+            new Outcome.NoWaiter(19, 7),
             new Outcome.Transacted(
                     20,
                     true,

@@ -220,6 +220,9 @@ final class ModelAccess {
             txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
         } else if (command instanceof LeaseCommand.Acquire acquire) {
             requirements.add(requirement(KeyRange.of(acquire.name()), Role.Permission.LOCK));
+        } else if (command instanceof LeaseCommand.StepDown request) {
+            requirements.add(requirement(KeyRange.of(request.name()), Role.Permission.LOCK));
+            leases.add(request.fence());
         } else if (command instanceof LeaseCommand.Revoke end) {
             leases.add(end.lease());
         } else if (command instanceof LeaseCommand.KeepAlive keepAlive) {

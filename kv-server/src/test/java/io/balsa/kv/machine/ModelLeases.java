@@ -35,6 +35,7 @@ final class ModelLeases {
     private final Map<Key, List<Long>> queues = new HashMap<>();
     private final Map<Long, Key> ownKeys = new HashMap<>();
     private final Set<Long> etcdLeases = new HashSet<>();
+    private final Set<Long> steppingDown = new HashSet<>();
     private long lastEtcdId;
     private long now;
 
@@ -127,6 +128,9 @@ final class ModelLeases {
             if (!isAlive(keepAlive.lease()) || isEtcd(keepAlive.lease()) != (keepAlive.kind() == LeaseKind.ETCD)) {
                 return new Outcome.LeaseNotFound(revision, keepAlive.lease());
             }
+            if (steppingDown.contains(keepAlive.lease())) {
+                return new Outcome.SteppingDown(revision, keepAlive.lease());
+            }
             Lease lease = get(keepAlive.lease());
             long deadline = Math.max(lease.deadline, deadline(lease.ttl + keepAlive.waitMillis()));
             leases.put(lease.id, lease.until(deadline));
@@ -140,7 +144,23 @@ final class ModelLeases {
         if (command instanceof LeaseCommand.Acquire acquire) {
             return acquire(acquire, revision);
         }
+        if (command instanceof LeaseCommand.StepDown request) {
+            return stepDown(request, revision);
+        }
         return elapse(((LeaseCommand.Elapsed) command).millis(), revision, onRevisionEnd);
+    }
+
+    private Outcome stepDown(LeaseCommand.StepDown request, long revision) {
+        long holder = holder(request.name());
+        if (holder == 0 || holder != request.fence()) {
+            return new Outcome.FenceLost(revision, holder);
+        }
+        if (queues.getOrDefault(request.name(), List.of()).stream().skip(1).anyMatch(this::isAlive)) {
+            steppingDown.add(holder);
+        }
+        return steppingDown.contains(holder)
+                ? new Outcome.Ended(revision, 0, 0)
+                : new Outcome.NoWaiter(revision, holder);
     }
 
     /** Assumes that no client chooses an ID that revisions will reach. */

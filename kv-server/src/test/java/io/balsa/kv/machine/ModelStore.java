@@ -157,6 +157,9 @@ final class ModelStore {
                 return new Outcome.IdempotencyKeyReused(revision);
             }
             Outcome outcome = applyAllowed(idempotent.command(), hasCaller, user);
+            if (outcome instanceof Outcome.SteppingDown || outcome instanceof Outcome.NoWaiter) {
+                return outcome;
+            }
             attempts.put(id, new Attempt(idempotent.command(), hasCaller, outcome));
             if (attempts.size() > attemptsMax) {
                 attempts.remove(attempts.keySet().iterator().next());

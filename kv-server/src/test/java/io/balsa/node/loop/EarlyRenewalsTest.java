@@ -212,6 +212,29 @@ final class EarlyRenewalsTest {
     }
 
     @Test
+    void renewalBehindAStepDownIsNotConfirmed() {
+        var request = stepDownOfANewHolder();
+        leaveUnapplied(request);
+
+        assertFails(renewal(request.fence()), Outcome.SteppingDown.class);
+    }
+
+    @Test
+    void renewalAfterAnAppliedStepDownIsNotConfirmed() {
+        var request = stepDownOfANewHolder();
+        apply(request);
+        leaveUnapplied(put(OWN));
+
+        assertFails(renewal(request.fence()), Outcome.SteppingDown.class);
+    }
+
+    private LeaseCommand.StepDown stepDownOfANewHolder() {
+        long lease = grant(new LeaseCommand.Acquire(LOCK, TTL, 0, VALUE));
+        apply(new LeaseCommand.Acquire(LOCK, TTL, 1, VALUE));
+        return new LeaseCommand.StepDown(LOCK, lease);
+    }
+
+    @Test
     void leaseThatEndsWithItsKeyIsNotConfirmed() {
         long lease = apply(new Command.WithLease(0, TTL, put(OWN))).revision();
         leaveUnapplied(put(OWN));

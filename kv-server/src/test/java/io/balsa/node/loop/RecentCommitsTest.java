@@ -51,6 +51,24 @@ final class RecentCommitsTest {
     }
 
     @Test
+    void entryAfterAPauseIsNoReplay() {
+        report(0, 10);
+        report(3_000, 11);
+        assertThat(isRecent(11)).isFalse();
+        assertThat(commits.isSinceStart(2, 11)).isTrue();
+        assertThat(commits.isSinceStart(2, 10)).isFalse();
+    }
+
+    @Test
+    void leaderTrustsWhatItCommitsAfterItsOwnPause() {
+        commits.leaderCommitted(2, 10, true, now);
+        now += 3_000_000_000L;
+        commits.leaderCommitted(2, 11, true, now);
+        assertThat(isRecent(10)).isFalse();
+        assertThat(isRecent(11)).isTrue();
+    }
+
+    @Test
     void newLeaderTrustsItsOwnCommitsImmediately() {
         report(0, 10);
         now += 30_000_000_000L;

@@ -53,6 +53,7 @@ final class JoinGuardTest {
             "POST /v1/kv", "key=k",
             "DELETE /v1/kv", "prefix=k",
             "GET /v1/versions", "key=k",
+            "POST /v1/step-down", "name=k&fence=1",
             "GET /v1/lock-history", "name=k",
             "DELETE /v1/locks/{name}", "fence=1");
 
