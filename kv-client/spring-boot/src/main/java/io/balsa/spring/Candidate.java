@@ -6,6 +6,8 @@ import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.internal.support.BackgroundLog;
+import io.balsa.client.internal.support.Tenure;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,7 @@ final class Candidate {
     private final String name;
     private final ApplicationEventPublisher events;
     private final Runnable termBegan;
+    private final Duration gracePeriod;
     private final LeaderElection election;
 
     // Guarded by this.
@@ -36,7 +39,13 @@ final class Candidate {
     private boolean stopping;
 
     /** Joins the election in the background. */
-    Candidate(DistributedLock lock, @Nullable HealthCheck check, ApplicationEventPublisher events, Runnable termBegan) {
+    Candidate(
+            DistributedLock lock,
+            @Nullable HealthCheck check,
+            ApplicationEventPublisher events,
+            Runnable termBegan,
+            Duration gracePeriod) {
+        this.gracePeriod = gracePeriod;
         this.name = lock.name();
         this.events = events;
         this.termBegan = termBegan;
@@ -61,7 +70,7 @@ final class Candidate {
     }
 
     /** Stops admitting tasks. The future completes when the running tasks have ended and the candidate has resigned. */
-    synchronized CompletableFuture<Void> stop(Duration gracePeriod) {
+    synchronized CompletableFuture<Void> stop() {
         stopping = true;
         Term last = term;
         if (last != null) {
@@ -96,6 +105,9 @@ final class Candidate {
             return;
         }
         try {
+            if (held instanceof Tenure tenure) {
+                tenure.drainBeforeStepDown(() -> drain(current));
+            }
             listeners.start();
             termBegan.run();
             background.write(
@@ -107,6 +119,12 @@ final class Candidate {
                 pauseForMemory();
             }
         }
+    }
+
+    /** Lets running tasks finish, but leaves half of the lease's remaining time for those that must be interrupted. */
+    private void drain(Term asked) {
+        asked.drain();
+        asked.awaitIdle(TimeLimit.min(gracePeriod, asked.held().remaining().dividedBy(2)));
     }
 
     /** Reports the end of a term, and waits for its tasks and listeners. Returns false if memory ran out. */
@@ -158,6 +176,9 @@ final class Candidate {
     }
 
     private synchronized String reason(Held held) {
+        if (held instanceof Tenure tenure && tenure.isAskedToStepDown()) {
+            return Tenure.ASKED;
+        }
         return held.lost().getNow(stopping ? "the application is stopping" : "the lease has expired or was closed");
     }
 }

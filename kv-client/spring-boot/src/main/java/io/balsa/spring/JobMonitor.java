@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.client.internal.support.BackgroundLog;
+import io.balsa.client.internal.support.Tenure;
 import io.balsa.spring.Blockage.Reason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -78,6 +79,9 @@ final class JobMonitor implements AutoCloseable {
             Throwable location =
                     new TimeoutException("in thread " + execution.thread().getName());
             location.setStackTrace(execution.thread().getStackTrace());
+            if (execution.term().held() instanceof Tenure tenure) {
+                tenure.explain(Tenure.Cause.TIME_LIMIT, reason);
+            }
             elections.candidate(job.election()).ifPresent(candidate -> candidate.stepDown(reason));
             background.write(() -> LOG.warn("Stepping down, because " + reason, location));
         }

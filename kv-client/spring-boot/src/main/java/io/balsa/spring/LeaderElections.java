@@ -251,7 +251,9 @@ public final class LeaderElections implements SmartLifecycle {
             if (running && !candidates.containsKey(election)) {
                 DistributedLock lock =
                         found.lock(election).ttl(properties.ttl()).value(value());
-                candidates.put(election, new Candidate(lock, check, events, this::termBegan));
+                candidates.put(
+                        election,
+                        new Candidate(lock, check, events, this::termBegan, properties.shutdownGracePeriod()));
             }
         }
     }
@@ -308,9 +310,8 @@ public final class LeaderElections implements SmartLifecycle {
 
     private synchronized CompletableFuture<Void> leaveAll() {
         running = false;
-        return CompletableFuture.allOf(candidates.values().stream()
-                .map(candidate -> candidate.stop(properties.shutdownGracePeriod()))
-                .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(
+                candidates.values().stream().map(candidate -> candidate.stop()).toArray(CompletableFuture<?>[]::new));
     }
 
     @Override

@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
+import io.balsa.client.DistributedLock;
 import io.balsa.client.FenceLostException;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
@@ -79,6 +80,29 @@ class ElectionsIT {
         request.setRequestMethod("DELETE");
         assertThat(request.getResponseCode()).isEqualTo(200);
         request.disconnect();
+    }
+
+    @Test
+    void stepDownLetsARunningJobFinish() throws Exception {
+        Jobs.Uninterruptible job = new Jobs.Uninterruptible();
+        DistributedLock lock = cluster.client().lock(election);
+        try (Instance leader = start(List.of("balsa.election.ttl=12s"), job)) {
+            long fence = next(job.runs).fence();
+            assertThat(leader.nextEvent(LeadershipGainedEvent.class).fence()).isEqualTo(fence);
+            CompletableFuture<Held> successor = lock.acquireAsync(Duration.ofMinutes(1));
+            Instance.eventually(() -> !lock.info().orElseThrow().queue().isEmpty());
+
+            var moved = CompletableFuture.supplyAsync(() -> lock.requestStepDown(fence, Duration.ofMinutes(1)));
+            Instance.eventually(() -> !leader.elections().runIfLeader(election, held -> {}));
+            assertThat(job.interrupts).hasValue(0);
+            assertThat(successor).isNotDone();
+            job.release.countDown();
+
+            assertThat(moved.get().map(Holder::fence)).contains(successor.get().fence());
+            assertThat(leader.nextEvent(LeadershipLostEvent.class).reason()).contains("asked to step down");
+            successor.get().close();
+            assertThat(leader.nextEvent(LeadershipGainedEvent.class).fence()).isGreaterThan(fence);
+        }
     }
 
     @Test
