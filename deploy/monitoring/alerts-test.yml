@@ -130,3 +130,16 @@ tests:
           - {labels: '{alertname="BalsaScrapeFailing", job="balsa"}', value: 1}
           - {labels: '{alertname="BalsaScrapeFailing", job="labeled"}', value: 1}
           - {labels: '{alertname="BalsaScrapeFailing", job="partly"}', value: 1}
+  - name: a failed or expired lock holder alerts once for each cluster
+    interval: 15s
+    input_series:
+      - {series: 'balsa_locks_failed_total{job="failed", instance="n1", cause="check_failed"}', values: "0x4 1x40"}
+      - {series: 'balsa_locks_failed_total{job="failed", instance="n2", cause="check_failed"}', values: "0x4 1x40"}
+      - {series: 'balsa_locks_expired_total{job="expired"}', values: "0x4 1x40"}
+      - {series: 'balsa_locks_expired_total{job="restarted"}', values: "3x4 0x40"}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (job) (ALERTS{alertname="BalsaLockHolderFailed"})
+        exp_samples:
+          - {labels: '{job="failed"}', value: 1}
+          - {labels: '{job="expired"}', value: 1}

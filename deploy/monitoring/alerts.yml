@@ -111,6 +111,13 @@ groups:
         for: 36h
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: no server reports a backup"}
+      - alert: BalsaLockHolderFailed
+        # Every server counts the same events.
+        expr: >-
+          max by (cluster, namespace, job) (
+            increase(balsa_locks_failed_total[15m]) > 0 or increase(balsa_locks_expired_total[15m]) > 0)
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }}: an application's leader or lock holder has failed"}
       - alert: BalsaOpenPorts
         expr: balsa_open_ports > 0
         for: 5m

@@ -134,8 +134,12 @@ interface Hold {
   user: string | null;
   start: string | null;
   end: string | null;
-  state: 'held' | 'released' | 'expired' | 'revoked' | 'abandoned';
+  state: 'held' | 'released' | 'expired' | 'revoked' | 'abandoned' | 'unknown';
   endedBy: string | null;
+  askedToStepDown?: boolean;
+  askedBy?: string | null;
+  reportedCause?: string | null;
+  reportedText?: string | null;
 }
 
 interface LockHistory {

@@ -17,8 +17,12 @@ export async function checkLockHistory(server) {
     await ask(server, 'PUT', '/v1/users/billing', '{"roles":["billing"]}', operator);
     const user = { Authorization: `Bearer ${(await ask(server, 'POST', '/v1/users/billing/tokens', null, operator)).token}` };
     const acquire = async (/** @type {string} */ value, ttl = '10m') => (await ask(server, 'POST', `${lock}&wait=30s`, JSON.stringify({ ttl, value }), user)).fence;
-    await ask(server, 'DELETE', `${lock}&fence=${await acquire(MARKUP)}`, null, user);
-    await ask(server, 'DELETE', `${lock}&fence=${await acquire('')}`, null, operator);
+    await ask(server, 'DELETE', `${lock}&fence=${await acquire(MARKUP)}`, null, { ...user, 'Idempotency-Key': `reason/1/check_failed/${encodeURIComponent(MARKUP)}` });
+    const asked = await acquire('');
+    const waiter = await ask(server, 'POST', `${lock}&queue`, '{"ttl":"10m"}', user);
+    await ask(server, 'POST', `/v1/step-down?name=${encodeURIComponent(NAME)}&fence=${asked}`, null, operator);
+    await ask(server, 'DELETE', `/v1/leases/${waiter.lease}`, null, user);
+    await ask(server, 'DELETE', `${lock}&fence=${asked}`, null, operator);
     await acquire('10.0.0.7:8080', '2s');
     current = await acquire('10.0.0.8:8080');
   } finally {
@@ -32,6 +36,7 @@ export async function checkLockHistory(server) {
   assert.deepEqual(await page.locator('.timeline .holder').allInnerTexts(), ['10.0.0.8:8080', '10.0.0.7:8080', 'No holder value', MARKUP]);
   assert.deepEqual(await page.locator('.timeline .state').allInnerTexts(), ['current holder', 'expired: not renewed in time', 'revoked by operator', 'released']);
   assert.match(await page.locator('.lost p').first().innerText(), /^From .*\d to .*\d \(\d+ s\); fencing token \d+; user billing$/);
+  assert.deepEqual(await page.locator('.reason:visible').allInnerTexts(), ['Asked to step down by operator.', `The holder reports that it failed its health check: “${MARKUP}”`]);
   assert.equal(await page.locator('main :is(img, b)').count(), 0);
   await isAccessible(page);
   await picture('lock-history');

@@ -7,6 +7,12 @@ import { linkTo } from './place.js';
 import { repeat } from './repeat.js';
 
 const EVERY_MILLIS = 2_000;
+const FAILURES = new Map([
+  ['failed', 'failed'],
+  ['check_failed', 'failed its health check'],
+  ['time_limit', 'exceeded a time limit'],
+  ['not_renewed', 'could not renew its lease'],
+]);
 
 /**
  * @param {Element} root
@@ -21,11 +27,12 @@ export function lockHistoryView(root, name) {
     try {
       /** @type {{ body: LockHistory, isStale: boolean }} */
       const { body, isStale } = await getEvenIfStale('v1/lock-history', { name });
-      rows(items, body.holders, (hold) => String(hold.fence), holdRow);
+      rows(items, body.holders, (hold) => `${hold.fence} ${isStale}`, () => holdRow(isStale));
       text(note, [
         isStale && 'No leader is available, so this list may be out of date.',
         body.holders.length === 0 && 'No holder is recorded.',
         `The history of ${body.server} is complete since ${time(new Date(body.completeSince))}. Other servers may know earlier holders.`,
+        `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`,
       ].filter(Boolean).join(' '));
     } catch (failure) {
       if (!(failure instanceof Refused || failure instanceof Silent)) {
@@ -37,19 +44,25 @@ export function lockHistoryView(root, name) {
   return { stop: loop.stop };
 }
 
-/** @returns {import('./dom.js').Row<Hold>} */
-function holdRow() {
+/**
+ * @param {boolean} isStale
+ * @returns {import('./dom.js').Row<Hold>}
+ */
+function holdRow(isStale) {
   const holder = el('strong', { class: 'holder' });
   const state = el('span', { class: 'state' });
   const details = el('p');
-  const node = el('li', {}, el('div', { class: 'moment' }, holder, state), details);
+  const reason = el('p', { class: 'reason' });
+  const node = el('li', {}, el('div', { class: 'moment' }, holder, state), details, reason);
   return {
     node,
     update(hold) {
       node.classList.toggle('current', hold.state === 'held');
-      node.classList.toggle('lost', hold.state === 'expired' || hold.state === 'revoked');
+      node.classList.toggle('lost', hold.state === 'expired' || hold.state === 'revoked' || FAILURES.has(hold.reportedCause ?? ''));
       text(holder, hold.value ? line(hold.value) : 'No holder value');
-      text(state, stateOf(hold));
+      text(state, isStale && hold.state === 'held' ? 'last known holder' : stateOf(hold));
+      text(reason, reasonOf(hold));
+      reason.toggleAttribute('hidden', reasonOf(hold) === '');
       text(details, `${periodOf(hold)}; fencing token ${hold.fence}${hold.user === null ? '' : `; user ${hold.user}`}`);
     },
   };
@@ -60,9 +73,18 @@ function stateOf({ state, user, endedBy }) {
   switch (state) {
     case 'held': return 'current holder';
     case 'expired': return 'expired: not renewed in time';
+    case 'unknown': return 'ended: this server did not see how';
     case 'abandoned': return 'abandoned: the client had disconnected or lost its permission';
     default: return endedBy === null || endedBy === user ? state : `${state} by ${endedBy}`;
   }
+}
+
+/** @param {Hold} hold */
+function reasonOf({ askedToStepDown, askedBy, reportedCause, reportedText }) {
+  return [
+    askedToStepDown && `Asked to step down${askedBy ? ` by ${askedBy}` : ''}.`,
+    reportedCause && `The holder reports that it ${FAILURES.get(reportedCause) ?? reportedCause}${reportedText ? `: “${reportedText}”` : '.'}`,
+  ].filter(Boolean).join(' ');
 }
 
 /** @param {Hold} hold */
