@@ -69,6 +69,13 @@
       (client/with-errors nil (kv/request! server "DELETE" (path lock (str "&fence=" fence)) {}))
       (assoc op :type :ok :value [lock fence] :me me :asked asked :got got :writing writing :gave gave :writes writes))))
 
+(defn- step-down!
+  "Asks the current holder to step down, and then tries to renew its lease, which must fail. The holders ignore the request."
+  [server {lock :value, :as op}]
+  (let [{:keys [fence]} (kv/request! server "GET" (path lock "") {})]
+    (kv/request! server "POST" (str "/v1/step-down?name=" lock "&fence=" fence "&timeout=" kv/*timeout-ms* "ms") {})
+    (assoc op :type :ok :value [lock fence] :renewed (:lease (client/with-errors nil (keep-alive! server fence))))))
+
 (defrecord LockClient [server acquire!]
   client/Client
   (open! [client test node]
@@ -77,6 +84,7 @@
   (invoke! [_ _test {lock :value, :keys [f] :as op}]
     (case f
       :hold (hold! server acquire! op)
+      :step-down (step-down! server op)
       :who (let [asked (history/now)
                  {:keys [fence value error]} (client/with-errors nil (kv/request! server "GET" (path lock "") {}))
                  op (assoc op :asked asked :got (history/now))]
@@ -131,19 +139,19 @@
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)
-        {holds :hold, looks :who} (group-by :f done)
+        {holds :hold, looks :who, moves :step-down} (group-by :f done)
         judged (for [name (distinct (map lock holds))]
                  (judge (filter #(= name (lock %)) holds) (filter #(= name (lock %)) looks)))
         refused (count (filter #{:fence_lost} (mapcat :writes holds)))
         queried (count (looks-while-held holds looks))]
     (checker/verdict (and (pos? refused) (pos? queried))
-                     {:held (count holds), :late-writes-refused refused, :queries-while-held queried}
-                     (apply merge-with concat judged))))
+                     {:held (count holds), :late-writes-refused refused, :queries-while-held queried, :step-downs (count moves)}
+                     (apply merge-with concat {:renewed-after-step-down (filter :renewed moves)} judged))))
 
 (defn- generator
-  "Mostly holders of two locks, and now and then somebody who asks who it is."
+  "Mostly holders of two locks, and now and then somebody who asks who it is, or asks the holder to step down."
   [_test _ctx]
-  {:f (if (zero? (random/below 4)) :who :hold), :value (random/one-of ["a" "b"])})
+  {:f (random/one-of [:hold :hold :hold :hold :hold :who :who :step-down]), :value (random/one-of ["a" "b"])})
 
 (defn- contest
   "A workload whose clients get their locks by acquire!."

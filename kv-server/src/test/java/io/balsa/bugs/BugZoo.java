@@ -38,6 +38,7 @@ public final class BugZoo {
         bugs.addAll(TtlBugs.all());
         bugs.addAll(RenewalBugs.all());
         bugs.addAll(SessionBugs.all());
+        bugs.addAll(StepDownBugs.all());
         bugs.addAll(LockBugs.all());
         bugs.addAll(AccessBugs.all());
         bugs.addAll(UpgradeBugs.all());

@@ -9,6 +9,8 @@ enum Property {
     ONE_OPERATION_ONE_CLUSTER,
     /** No lock, election or semaphore has too many holders, and no party passes a barrier alone. */
     EXCLUSION,
+    /** A leader that was asked to step down releases its lock after its next renewal. */
+    LEADER_STEPS_DOWN,
     SHORT_OUTAGE_LOSES_NO_LOCK,
     /** With write sessions, a killed server or a transfer fails no key call. */
     FAILOVER_FAILS_NO_CALL,

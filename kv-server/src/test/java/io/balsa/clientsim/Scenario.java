@@ -76,6 +76,7 @@ final class Scenario {
         Stream.of(new ListWorkload(world), new RecipeWorkload(world), new CacheWorkload(world))
                 .filter(workload -> random.nextInt(4) > 0)
                 .forEach(workloads::add);
+        workloads.add(new PlannedMove(world, events::hasRestored));
         world.log(world.network.route
                 + (world.network.hasSessions ? " with write sessions and " : " with ")
                 + workloads.stream()
@@ -101,7 +102,9 @@ final class Scenario {
         List<Future<?>> started = new ArrayList<>();
         for (Workload workload : workloads) {
             for (BalsaClient client : world.clients) {
-                Random choices = new Random(random.nextLong());
+                // A separate seed keeps the events of recorded seeds.
+                Random choices =
+                        new Random(workload instanceof PlannedMove ? world.prefix.hashCode() : random.nextLong());
                 started.add(world.start(() -> application.run(workload, client, choices)));
             }
         }

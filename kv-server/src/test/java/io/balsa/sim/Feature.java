@@ -51,7 +51,9 @@ enum Feature {
     BACKGROUND_FLUSHES,
 
     /** The leader's flushes often stall, so that it commits and applies ahead of its disk. */
-    LEADER_STALLS;
+    LEADER_STALLS,
+    /** An operator asks lock holders to step down; see {@link StepDowns}. */
+    STEP_DOWN;
 
     static final Set<Feature> ALL = Set.of(values());
 }

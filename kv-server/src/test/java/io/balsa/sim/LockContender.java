@@ -99,6 +99,7 @@ final class LockContender {
         caller.write(
                 new LeaseCommand.KeepAlive(lease, 0),
                 outcome -> {
+                    workload.stepDowns.checkRenewal(lease, sentMicros, outcome);
                     if (outcome instanceof Outcome.Granted) {
                         onAcquired(lease, revision, sentMicros);
                     } else {
@@ -135,8 +136,11 @@ final class LockContender {
             caller.write(
                     new LeaseCommand.KeepAlive(fence, 0),
                     outcome -> {
+                        workload.stepDowns.checkRenewal(fence, sentMicros, outcome);
                         if (outcome instanceof Outcome.Granted) {
                             heldUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
+                        } else if (outcome instanceof Outcome.SteppingDown && number > 0) {
+                            writes = 0; // The first contender ignores the request, like an older client.
                         }
                         later(this::use);
                     },

@@ -13,6 +13,7 @@ final class LockWorkload {
 
     private static final int COUNT = 3;
 
+    final StepDowns stepDowns;
     private final List<LockContender> contenders;
     /** The highest fencing token that a contender has received. */
     private long lastFence;
@@ -20,6 +21,7 @@ final class LockWorkload {
     private long lastRevision;
 
     LockWorkload(Simulation simulation, long seed) {
+        stepDowns = new StepDowns(simulation, seed, () -> lastFence);
         contenders = IntStream.range(0, COUNT)
                 .mapToObj(
                         number -> new LockContender(simulation, this, number, new SplittableRandom(53 * seed + number)))
@@ -28,6 +30,7 @@ final class LockWorkload {
 
     void start() {
         contenders.forEach(LockContender::start);
+        stepDowns.start();
     }
 
     /** Records an acquisition, and checks that no other contender still considers itself the holder. */

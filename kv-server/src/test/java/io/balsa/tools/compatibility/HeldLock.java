@@ -46,7 +46,9 @@ final class HeldLock {
 
     /** Checks that the lock passes to the waiter and that the key is deleted with its lease. */
     void release() throws IOException, InterruptedException {
-        expect(200, Exchange.of("DELETE " + LOCK + "?fence=" + fence, "", "Idempotency-Key: release"));
+        expect(
+                200,
+                Exchange.of("DELETE " + LOCK + "?fence=" + fence, "", "Idempotency-Key: reason/1/resigned/upgraded"));
         expectEverywhere(LOCK, "fence", waiter);
         expect(409, fencedWrite());
         expect(200, Exchange.of("DELETE /v1/leases/" + lease, "", "Idempotency-Key: revoke"));

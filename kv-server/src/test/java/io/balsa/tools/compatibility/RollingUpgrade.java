@@ -160,13 +160,14 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
-    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it if it lacks write sessions. */
+    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it once a newer command is used. */
     private List<String> checkDowngrade() throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>(SessionsCheck.write(running.values(), true, true));
-        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        if (!hasSessions()) {
-            violations.addAll(checkStateIsRejected("uses commands of version 9"));
+        if (hasSessions()) {
+            violations.addAll(StepDownCheck.run(server(current, "n1"), released, current, work));
         }
+        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
+        violations.addAll(checkStateIsRejected("uses commands of version " + (hasSessions() ? 10 : 9)));
         return violations;
     }
 
