@@ -35,6 +35,7 @@ public final class LockLoad implements Callable<Integer> {
         DELETE,
         /** The leader's process is killed. */
         CRASH,
+        MOVE,
         /** Locks are held under full load. */
         HOLD
     }
@@ -106,6 +107,9 @@ public final class LockLoad implements Callable<Integer> {
             }
             add(system, "Version", servers.version());
             for (Test test : tests) {
+                if (test == Test.MOVE && system != Recipe.BALSA) {
+                    continue;
+                }
                 try (Cluster cluster = Cluster.start(servers, 3, tuning, work)) {
                     cluster.awaitAllServing();
                     measure(system, test, cluster);
@@ -132,6 +136,7 @@ public final class LockLoad implements Callable<Integer> {
         switch (test) {
             case DELETE -> trial.delete(deleteMib, Duration.ofSeconds(windowSeconds));
             case CRASH -> trial.crash(locks, granted);
+            case MOVE -> PlannedMoves.measure(cluster, granted, (row, value) -> add(system, row, value));
             case HOLD -> trial.hold(locks, granted, Duration.ofSeconds(seconds));
         }
     }
