@@ -8,6 +8,7 @@ import java.util.List;
 /** Planted bugs in the planned move of an application's leader. */
 final class StepDownBugs {
     private static final String CATEGORY = "step-down";
+    private static final long FIRST_SEED = 10_000_000_000L;
     private static final String LEASES = "kv/machine/Leases.java";
     private static final String LOCKS = "kv/machine/LockTable.java";
     private static final String ELECTION = "client/LeaderElection.java";
@@ -18,10 +19,13 @@ final class StepDownBugs {
     static List<Bug> all() {
         return List.of(
                 seenByClients("a step-down frees the lock immediately", CATEGORY, "OneHolder")
+                        .from(FIRST_SEED)
                         .by(LEASES, "locks.holders.askedToStepDown(holder, user);", "removeLease(holder, false);"),
                 seenByClients("a step-down ignores its fencing token", CATEGORY, "StepDownNamesOneHolder")
+                        .from(FIRST_SEED)
                         .by(LEASES, "current == stepDown.fence()", "true"),
                 seenByClients("a new waiter cancels a step-down", CATEGORY, "StepDownStopsRenewals")
+                        .from(FIRST_SEED)
                         .by(LOCKS, "withLast(queue, id)", "Tables.numbers(Tables.number(queue, 0), id)"),
                 tested(
                                 "a renewal overtakes a step-down",
