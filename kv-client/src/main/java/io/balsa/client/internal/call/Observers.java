@@ -1,6 +1,5 @@
 package io.balsa.client.internal.call;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.client.CallInfo;
 import io.balsa.client.CallObserver;
 import io.balsa.client.ClientObserver;
@@ -8,14 +7,13 @@ import io.balsa.client.LeaseLoss;
 import io.balsa.client.internal.net.ConnectionListener;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.OneLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Observers implements ConnectionListener {
     public static final Observers NONE = new Observers(List.of());
 
-    private static final Logger LOG = Logger.getLogger(BalsaClient.class.getName());
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
     private static final Pattern VALUE = Pattern.compile("[\\x20-\\x7e]*");
     /** The headers that the client sets itself and that observers must not override. */
@@ -31,6 +28,7 @@ public final class Observers implements ConnectionListener {
             "(?i)authorization|host|connection|accept|expect|transfer-encoding|(content|if|idempotency)-.*");
 
     private final List<ClientObserver> all;
+    private final BackgroundLog log = new BackgroundLog();
     private volatile boolean hasWarned;
 
     public Observers(List<ClientObserver> all) {
@@ -97,7 +95,7 @@ public final class Observers implements ConnectionListener {
     private void warnOnce(String what, @Nullable Throwable why) {
         if (!hasWarned) {
             hasWarned = true;
-            LOG.log(Level.WARNING, what, why);
+            log.warn(what, why);
         }
     }
 }

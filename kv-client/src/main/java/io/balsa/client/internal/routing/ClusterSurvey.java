@@ -1,10 +1,10 @@
 package io.balsa.client.internal.routing;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.ServerReport;
+import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimeLimit;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +46,7 @@ public final class ClusterSurvey {
     private static final String BESIDE = "it has seen that cluster beside its own; restart the client to switch";
 
     private final Endpoints endpoints;
+    private final BackgroundLog log = new BackgroundLog();
     private final HttpTransport transport;
     private final Scheduler timer;
     private final Runnable onReplaced;
@@ -219,7 +219,7 @@ public final class ClusterSurvey {
         }
 
         private void warn(String warning) {
-            Logger.getLogger(BalsaClient.class.getName()).warning(warning);
+            log.warn(warning, null);
         }
 
         /** A request that any cluster may serve. */

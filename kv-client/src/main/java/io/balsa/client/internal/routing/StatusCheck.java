@@ -1,6 +1,5 @@
 package io.balsa.client.internal.routing;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TransportException;
@@ -8,6 +7,7 @@ import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.ServerReport;
+import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,7 +16,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +36,7 @@ public final class StatusCheck {
     }
 
     private final Endpoints endpoints;
+    private final BackgroundLog log = new BackgroundLog();
     private final HttpTransport transport;
     private final Scheduler timer;
     private final Executor together;
@@ -226,10 +226,10 @@ public final class StatusCheck {
 
         private void warnOnce(HttpTransport.Reply denial) {
             if (!hasWarned.getAndSet(true)) {
-                Logger.getLogger(BalsaClient.class.getName())
-                        .warning(
-                                server + " hides GET /v1/status (HTTP " + denial.status()
-                                        + "), so this client writes without sessions until a response offers them; a failover can leave such writes with an unknown outcome");
+                log.warn(
+                        server + " hides GET /v1/status (HTTP " + denial.status()
+                                + "), so this client writes without sessions until a response offers them; a failover can leave such writes with an unknown outcome",
+                        null);
             }
         }
     }

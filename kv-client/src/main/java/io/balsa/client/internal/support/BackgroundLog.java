@@ -7,7 +7,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs logging calls in order on another thread, for callers that renew leases or stop leaders. The application's log
@@ -15,6 +17,7 @@ import java.util.logging.Logger;
  * Thread-safe.
  */
 public final class BackgroundLog {
+    private static final Logger LOG = Logger.getLogger("io.balsa.client.BalsaClient");
     private static final int CAPACITY = 256;
     private static final long WAIT_MILLIS = 100;
 
@@ -23,6 +26,11 @@ public final class BackgroundLog {
     /** Its thread exits as soon as it is idle, so nothing needs closing. */
     private final Executor writer = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("balsa-client-log"));
+
+    /** Queues a warning for the client's logger. */
+    public void warn(String text, @Nullable Throwable cause) {
+        write(() -> LOG.logp(Level.WARNING, LOG.getName(), null, text, cause));
+    }
 
     /** Queues a logging call, or drops and counts it if too many are queued. */
     public void write(Runnable line) {
@@ -51,9 +59,8 @@ public final class BackgroundLog {
         try {
             line.run();
             if (pending.get() <= 1 && dropped.get() > 0) {
-                Logger.getLogger("io.balsa.client.BalsaClient")
-                        .warning("dropped " + dropped.getAndSet(0)
-                                + " log lines, because the log did not accept them in time");
+                LOG.warning(
+                        "dropped " + dropped.getAndSet(0) + " log lines, because the log did not accept them in time");
             }
         } catch (RuntimeException | Error failed) {
             dropped.incrementAndGet();
