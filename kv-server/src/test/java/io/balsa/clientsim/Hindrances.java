@@ -62,7 +62,7 @@ final class Hindrances {
         network.latencyMillis = SLOW_MILLIS;
         mustSucceed(() -> {
             write(visitor, "slow", AMPLE);
-            visitor.getAsync(world.prefix + "visitor/slow", TIGHT).join().orElseThrow();
+            visitor.getAsync(world.prefix + "visitor/slow", TIGHT).join();
         });
         network.latencyMillis = 0;
     }

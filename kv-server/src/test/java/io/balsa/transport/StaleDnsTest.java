@@ -177,7 +177,7 @@ final class StaleDnsTest extends TransportFixture {
     @Test
     void unrelatedServerAtTheSourceAddressGetsOnlyIdentityQueries() throws Exception {
         Server first = first(UNKNOWN);
-        try (ServerSocket unrelated = new ServerSocket(at(LOOPBACK).port(), 1, InetAddress.getByName(LOOPBACK));
+        try (ServerSocket unrelated = new ServerSocket(at(LOOPBACK).port(), 1, InetAddress.getAllByName(LOOPBACK)[0]);
                 RawPeer peer = RawPeer.dial(first.port)) {
             unrelated.setSoTimeout(60_000);
             peer.send(advertising(NAME).hello());
