@@ -161,6 +161,7 @@ final class LeaderElectionTest {
             long first = starts.take();
             starts.take();
             assertThat(Duration.ofNanos(starts.take() - first)).isGreaterThan(Duration.ofMillis(900));
+            Await.until(() -> warnings.containing("returned immediately") > 0);
             assertThat(warnings.containing("returned immediately")).isOne();
         }
     }
@@ -212,6 +213,7 @@ final class LeaderElectionTest {
             }
             election.close();
             assertThat(events).isEmpty();
+            Await.until(() -> warnings.containing("") >= logged);
             assertThat(warnings.containing("")).isEqualTo(logged);
         }
     }

@@ -72,6 +72,7 @@ final class StatusCheckTest {
                 second.respond(Response.written(2));
                 client.advanceMillis(61_000);
             }
+            Await.until(() -> warnings.containing("hides GET /v1/status") > 0);
             assertThat(warnings.containing("hides GET /v1/status")).isOne();
         }
     }
