@@ -79,10 +79,10 @@ final class CheckpointWriter {
      */
     private long deferredBytesMax;
 
-    /** The disk space that is exempt from the quota, as of the last commit; see {@link QuotaExemption}. */
-    private long exemptBytes;
+    /** The disk space that is exempt from the quota, as of the last commit. */
+    private QuotaExemption exemption;
 
-    private long writtenExemptBytes;
+    private QuotaExemption writtenExemption;
 
     private Extent extent;
     private Extent written;
@@ -102,8 +102,8 @@ final class CheckpointWriter {
         this.file = layout.file().toFile();
         this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
         this.written = extent;
-        this.exemptBytes = contents.exemptBytes();
-        this.writtenExemptBytes = exemptBytes;
+        this.exemption = contents.exemption();
+        this.writtenExemption = exemption;
     }
 
     /**
@@ -123,7 +123,7 @@ final class CheckpointWriter {
         tight = cleaning.tight();
         changes = new IndexChanges();
         deferredBytesMax = deferrableBytes(table);
-        writtenExemptBytes = exemptBytes;
+        writtenExemption = exemption.copy();
         for (long number = extent.first(); number < extent.firstUncleaned(); number++) {
             dbi.delete(txn, layout.segmentKey(number));
         }
@@ -245,7 +245,9 @@ final class CheckpointWriter {
      */
     private void put(KeyList keys, SegmentWriter writer, byte[] key, @Nullable ByteBuffer value, long hash, long slot) {
         boolean isKnown = slot != KeyIndex.NONE;
-        writtenExemptBytes -= isKnown ? QuotaExemption.of(key, key.length, index.bytesAt(slot)) : 0;
+        if (isKnown) {
+            writtenExemption.remove(key, key.length, index.bytesAt(slot));
+        }
         if (value == null) {
             if (isKnown) {
                 writer.put(key, MemTable.REMOVED);
@@ -257,7 +259,7 @@ final class CheckpointWriter {
         }
         int bytes = Segment.sizeOf(key, value.remaining());
         long location = writer.put(key, value);
-        writtenExemptBytes += QuotaExemption.of(key, key.length, KeyIndex.rounded(bytes));
+        writtenExemption.add(key, key.length, KeyIndex.rounded(bytes));
         if (isKnown) {
             changes.move(slot, location, bytes);
             changes.grow(KeyIndex.rounded(bytes) - index.bytesAt(slot));
@@ -283,7 +285,7 @@ final class CheckpointWriter {
     /** Confirms that the last {@link #write} is durable, and returns the resulting updates to the key index. */
     IndexChanges committed() {
         extent = written;
-        exemptBytes = writtenExemptBytes;
+        exemption = writtenExemption;
         return changes;
     }
 
@@ -309,8 +311,8 @@ final class CheckpointWriter {
     /**
      * Returns the disk space that is exempt from the quota, including the records of the last {@link #write}.
      */
-    long exemptBytes() {
-        return writtenExemptBytes;
+    QuotaExemption exemption() {
+        return writtenExemption;
     }
 
     /** Returns whether so much garbage remains that another checkpoint should run even without new changes. */

@@ -302,7 +302,7 @@ final class Checkpointer {
     }
 
     private long withoutExempt(long live) {
-        return Math.max(0, live - writer.exemptBytes());
+        return Math.max(0, live - writer.exemption().bytes(env.info().mapSize));
     }
 
     private StorageException fullOrThrow(long index, LmdbException failure) {

@@ -13,12 +13,40 @@ final class QuotaExemption {
     /** A key in LMDB's tree takes this many times its size, assuming that pages are half full and that long keys share no chunks. */
     private static final int TREE_SPACE_FACTOR = 2;
 
-    private QuotaExemption() {}
+    /** Results beyond this fraction of the map do count, because the quota is what keeps a small map from filling. */
+    private static final int MAP_SHARE_DIVISOR = 8;
 
-    /** Returns the disk space that an exempt record and its key occupy, or 0 for any other record. */
-    static long of(byte[] key, int keyBytes, long recordBytes) {
-        return Tables.isHistory(key) || Tables.isForRetries(key)
-                ? recordBytes + TREE_SPACE_FACTOR * (keyBytes + (long) TREE_OVERHEAD_BYTES)
-                : 0;
+    private long historyBytes;
+    private long resultBytes;
+
+    void add(byte[] key, int keyBytes, long recordBytes) {
+        change(key, footprint(keyBytes, recordBytes));
+    }
+
+    void remove(byte[] key, int keyBytes, long recordBytes) {
+        change(key, -footprint(keyBytes, recordBytes));
+    }
+
+    private void change(byte[] key, long bytes) {
+        if (Tables.isHistory(key)) {
+            historyBytes += bytes;
+        } else if (Tables.isForRetries(key)) {
+            resultBytes += bytes;
+        }
+    }
+
+    private static long footprint(int keyBytes, long recordBytes) {
+        return recordBytes + TREE_SPACE_FACTOR * (keyBytes + (long) TREE_OVERHEAD_BYTES);
+    }
+
+    long bytes(long mapBytes) {
+        return historyBytes + Math.min(resultBytes, mapBytes / MAP_SHARE_DIVISOR);
+    }
+
+    QuotaExemption copy() {
+        QuotaExemption copy = new QuotaExemption();
+        copy.historyBytes = historyBytes;
+        copy.resultBytes = resultBytes;
+        return copy;
     }
 }

@@ -15,9 +15,9 @@ final class Segments {
      * @param first the number of the oldest segment
      * @param next the number that the next new segment will get
      * @param bytes the total size of all segments
-     * @param exemptBytes the disk space that is exempt from the quota; see {@link QuotaExemption}
+     * @param exemption the disk space that is exempt from the quota
      */
-    record Contents(KeyIndex index, long first, long next, long bytes, long exemptBytes) {}
+    record Contents(KeyIndex index, long first, long next, long bytes, QuotaExemption exemption) {}
 
     private final Dbi<ByteBuffer> dbi;
     private final StateLayout layout;
@@ -60,7 +60,7 @@ final class Segments {
         long next = 1;
         long bytes = 0;
         long segments = 0;
-        long[] exemptBytes = {0};
+        QuotaExemption exemption = new QuotaExemption();
         try (Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
             boolean more = cursor.get(layout.segmentKey(0), GetOp.MDB_SET_RANGE);
             for (; more; more = cursor.next()) {
@@ -74,7 +74,7 @@ final class Segments {
                 mapped.ensureCapacity(segments);
                 bytes += cursor.val().remaining();
                 segment.open(number, cursor.val());
-                segment.forEach(index, hash -> exemptBytes[0] += add(finder, index, segment, hash));
+                segment.forEach(index, hash -> add(finder, index, exemption, segment, hash));
             }
         }
         long keys = dbi.stat(txn).entries - segments - new KeyList(dbi, layout, txn).links();
@@ -84,19 +84,18 @@ final class Segments {
             throw Corruption.found(
                     layout.file(), "the state", "it lists " + keys + " keys but has records for " + index.keys());
         }
-        return new Contents(index, first, next, bytes, exemptBytes[0]);
+        return new Contents(index, first, next, bytes, exemption);
     }
 
-    /**
-     * Applies a record to the key index, and returns by how much it changes the disk space that is exempt from the quota.
-     */
-    private static long add(RecordFinder finder, KeyIndex index, Segment record, long hash) {
+    /** Applies a record to the key index and to the quota exemption. */
+    private static void add(RecordFinder finder, KeyIndex index, QuotaExemption exemption, Segment record, long hash) {
         long known = finder.slotOf(record.key(), record.keyBytes(), hash);
-        long before =
-                known == KeyIndex.NONE ? 0 : QuotaExemption.of(record.key(), record.keyBytes(), index.bytesAt(known));
-        long after = record.isRemoval()
-                ? 0
-                : QuotaExemption.of(record.key(), record.keyBytes(), KeyIndex.rounded(record.recordBytes()));
+        if (known != KeyIndex.NONE) {
+            exemption.remove(record.key(), record.keyBytes(), index.bytesAt(known));
+        }
+        if (!record.isRemoval()) {
+            exemption.add(record.key(), record.keyBytes(), KeyIndex.rounded(record.recordBytes()));
+        }
         if (record.isRemoval()) {
             if (known != KeyIndex.NONE) {
                 index.remove(known);
@@ -106,6 +105,5 @@ final class Segments {
         } else {
             index.add(hash, record.location(), record.recordBytes());
         }
-        return after - before;
     }
 }

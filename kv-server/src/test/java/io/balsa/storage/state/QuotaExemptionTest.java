@@ -68,6 +68,34 @@ final class QuotaExemptionTest {
     }
 
     @Test
+    void storedResultsBeyondAnEighthOfTheMapCount() {
+        int mapBytes = 32 << 20;
+        try (BufferedState state =
+                BufferedState.open(directory, mapBytes, 8 << 20, System::nanoTime, CheckpointObserver.NONE)) {
+            storeResults(state, 14, KEPT_BYTES);
+            assertThat(state.quotaBytes()).isPositive().isEqualTo(state.liveBytes() - mapBytes / 8);
+        }
+    }
+
+    @Test
+    void storageQuotaExcludesTheOrderOfManySmallResults() {
+        try (BufferedState state = open()) {
+            storeResults(state, 5_000, 1);
+            assertThat(state.quotaBytes()).isLessThan(20_000);
+        }
+    }
+
+    private static void storeResults(BufferedState state, int count, int valueBytes) {
+        KvStateMachine machine = new KvStateMachine(state);
+        Command delete = new Command.Delete(Key.of("k"), Precondition.NONE, true);
+        for (int i = 0; i < count; i++) {
+            apply(machine, put(Key.of("k"), valueBytes));
+            apply(machine, new Command.Idempotent(new IdempotencyKey("id" + i), delete));
+        }
+        state.checkpoint();
+    }
+
+    @Test
     void storageQuotaExcludesStoredResultsBeforeAndAfterARestart() {
         try (BufferedState state = open()) {
             KvStateMachine machine = new KvStateMachine(state);
