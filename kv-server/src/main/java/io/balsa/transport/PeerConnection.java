@@ -144,9 +144,7 @@ final class PeerConnection {
         this.addresses = addresses;
         this.address = addresses.get(0);
         this.dialled = address;
-        this.substitutes = new Substitutes(
-                currentSource,
-                ip -> new Probe(vertx, dialler, Hello.identityQuery(hello.get().from()), ip).identify(skipOptionalTls));
+        this.substitutes = new Substitutes(currentSource, this::identify);
         this.validator = validator;
         this.counters = counters;
         this.log = log;
@@ -289,6 +287,16 @@ final class PeerConnection {
         timer = vertx.setTimer(NAME_WAIT_MILLIS, late -> {
             scheduleSearch();
             substitutes.search(address, this::dialSubstitute);
+        });
+    }
+
+    private Future<Hello> identify(HostAndPort ip) {
+        boolean skipsTls = skipOptionalTls;
+        Probe probe = new Probe(vertx, dialler, Hello.identityQuery(hello.get().from()), ip);
+        return probe.identify(skipsTls).onFailure(failure -> {
+            if (probe.wasClosedByPeer()) {
+                skipOptionalTls = !skipsTls;
+            }
         });
     }
 

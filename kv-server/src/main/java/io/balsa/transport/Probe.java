@@ -24,6 +24,8 @@ final class Probe {
     private final HostAndPort address;
     private final Promise<Hello> found = Promise.promise();
 
+    private boolean wasClosedByPeer;
+
     Probe(Vertx vertx, Dialler dialler, Hello hello, HostAndPort address) {
         this.vertx = vertx;
         this.dialler = dialler;
@@ -66,6 +68,11 @@ final class Probe {
         return found.future();
     }
 
+    /** Returns whether the peer closed the connection without a response, as it does if it rejects the certificate. */
+    boolean wasClosedByPeer() {
+        return wasClosedByPeer;
+    }
+
     private void connect(HostAndPort ip, boolean skipOptionalTls, long timeoutMillis) {
         long timer = vertx.setTimer(
                 timeoutMillis,
@@ -93,8 +100,10 @@ final class Probe {
         socket.exceptionHandler(failure -> {
             // The close handler runs next and handles the failure.
         });
-        socket.closeHandler(closed ->
-                fail(address + " closed the connection; check that this is the Raft address of a Balsa server"));
+        socket.closeHandler(closed -> {
+            wasClosedByPeer = !found.future().isComplete();
+            fail(address + " closed the connection; check that this is the Raft address of a Balsa server");
+        });
         socket.handler(chunk -> onData(socket, reader, chunk));
         Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.withoutClusterUuid()::encode);
     }
