@@ -92,6 +92,7 @@ class Term:
         self._cluster = cluster
         self._name = quote(name, safe="")
         self._ended = threading.Event()
+        self._has_led = False
         self._renewed_at, self.fence = self._join(value)
         threading.Thread(target=self._renew, daemon=True).start()
 
@@ -144,7 +145,8 @@ class Term:
                 reply = self._cluster.call("GET", f"/v1/locks/{self._name}?place={self.fence}&wait=5s", wait=5)
                 if reply.get("code") != "lock_held":
                     break
-        return self.is_alive()
+        self._has_led = self.is_alive()
+        return self._has_led
 
     def put(self, key, value):
         """Writes a key only if this term still holds the lock, and raises Lost otherwise."""
@@ -154,15 +156,17 @@ class Term:
     def close(self):
         """Resigns, or leaves the queue. Leases do not age in an outage, so this then continues in the background."""
         self._ended.set()
-        revoker = threading.Thread(target=self._revoke, daemon=True)
+        cause = "not_renewed" if self._has_led and self._remaining() <= 0 else "resigned"
+        revoker = threading.Thread(target=self._revoke, args=(cause,), daemon=True)
         revoker.start()
         revoker.join(TTL / 3)
 
-    def _revoke(self):
+    def _revoke(self, cause):
+        headers = {"Idempotency-Key": f"reason/{uuid.uuid4()}/{cause}"}  # Shown in the lock history.
         with contextlib.suppress(Lost, Rejected):
             while True:
                 with contextlib.suppress(Unavailable):
-                    self._cluster.call("DELETE", f"/v1/leases/{self.fence}")
+                    self._cluster.call("DELETE", f"/v1/leases/{self.fence}", headers=headers)
                     return
 
 

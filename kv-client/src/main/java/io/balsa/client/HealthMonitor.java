@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.CheckFailedException;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import java.util.Objects;
@@ -14,9 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link HealthCheck} periodically. One thread calls the probe, which may hang, and another times it. */
 final class HealthMonitor implements AutoCloseable {
+    /** Why a probe failed. Only {@code summary} is sent to the servers, because {@code text} may contain secrets. */
+    record Failure(String text, String summary) {
+        Failure(String text) {
+            this(text, text);
+        }
+    }
+
     private final HealthCheck check;
     private final Runnable healthy;
-    private final Consumer<String> unhealthy;
+    private final Consumer<Failure> unhealthy;
     private final ThreadPoolExecutor prober;
     private final Thread timer;
     private volatile boolean isClosed;
@@ -25,7 +33,7 @@ final class HealthMonitor implements AutoCloseable {
     private int toleratedFailures;
 
     /** Creates a monitor that calls one of the two listeners after each probe, except after a tolerated failure. */
-    HealthMonitor(HealthCheck check, DaemonThreads threads, Runnable healthy, Consumer<String> unhealthy) {
+    HealthMonitor(HealthCheck check, DaemonThreads threads, Runnable healthy, Consumer<Failure> unhealthy) {
         this.check = check;
         this.healthy = healthy;
         this.unhealthy = unhealthy;
@@ -49,7 +57,7 @@ final class HealthMonitor implements AutoCloseable {
         prober.shutdownNow();
     }
 
-    private void report(@Nullable String failure) {
+    private void report(@Nullable Failure failure) {
         if (failure == null) {
             toleratedFailures = check.failureThreshold - 1;
             healthy.run();
@@ -61,19 +69,23 @@ final class HealthMonitor implements AutoCloseable {
     }
 
     /** Runs the probe, and returns why it failed, or null if it passed. */
-    private @Nullable String probe() throws InterruptedException {
+    private @Nullable Failure probe() throws InterruptedException {
         FutureTask<Boolean> result = new FutureTask<>(check.probe);
         prober.execute(result);
         try {
             Boolean passed = result.get(check.timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return Objects.equals(passed, true) ? null : "it returned " + passed;
+            return Objects.equals(passed, true) ? null : new Failure("it returned " + passed);
         } catch (ExecutionException failed) {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
-            return OneLine.of(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+            return new Failure(
+                    OneLine.of(Objects.requireNonNullElse(cause.getMessage(), cause.toString())),
+                    cause instanceof CheckFailedException known
+                            ? known.summary()
+                            : "it threw " + cause.getClass().getName());
         } catch (TimeoutException hung) {
             result.cancel(true);
             prober.purge();
-            return "it timed out after " + check.timeout.toMillis() + " ms";
+            return new Failure("it timed out after " + check.timeout.toMillis() + " ms");
         }
     }
 

@@ -13,6 +13,7 @@ final class HeldLock implements Held, LeaseView, Tenure {
     HeldLock(String name, RenewingLease lease) {
         this.name = name;
         this.lease = lease;
+        lease.markHeld();
     }
 
     /** Makes {@link #isAlive} false, so that the holder stops. The lease is still renewed, and still fences writes. */

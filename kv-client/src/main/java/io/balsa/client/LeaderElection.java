@@ -56,7 +56,7 @@ public final class LeaderElection implements AutoCloseable {
     // Guarded by this.
     private boolean isClosed;
     private boolean isHealthy;
-    private @Nullable String checkFailure;
+    private HealthMonitor.@Nullable Failure checkFailure;
     private @Nullable CompletableFuture<Held> acquisition;
     /** The lock while the election thread runs {@link Leadership#lead} and may be interrupted, otherwise null. */
     private @Nullable HeldLock held;
@@ -112,10 +112,12 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void checkFailed(String reason) {
-        boolean isNew = updateHealth(reason);
-        if (currentLock() instanceof HeldLock current) {
-            current.explain(Tenure.Cause.CHECK_FAILED, reason);
+    private void checkFailed(HealthMonitor.Failure failure) {
+        String reason = failure.text();
+        boolean isNew = updateHealth(failure);
+        // After a request to step down, the check may fail only because the work is stopping.
+        if (currentLock() instanceof HeldLock current && !current.isAskedToStepDown()) {
+            current.explain(Tenure.Cause.CHECK_FAILED, failure.summary());
         }
         stepDown("the health check failed: " + reason);
         if (isNew) {
@@ -124,7 +126,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Joins or leaves the queue. Returns whether the check has begun or ceased to fail. */
-    private synchronized boolean updateHealth(@Nullable String failure) {
+    private synchronized boolean updateHealth(HealthMonitor.@Nullable Failure failure) {
         boolean hasChanged = (checkFailure == null) != (failure == null);
         checkFailure = failure;
         isHealthy = failure == null;
@@ -203,7 +205,7 @@ public final class LeaderElection implements AutoCloseable {
         TimeLimit shortTerm = new TimeLimit(TERM_MIN);
         synchronized (this) {
             if (checkFailure != null) {
-                won.explain(Tenure.Cause.CHECK_FAILED, checkFailure);
+                won.explain(Tenure.Cause.CHECK_FAILED, checkFailure.summary());
             }
             if (isClosed() || !isHealthy) {
                 return;
@@ -314,7 +316,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** {@return the reason why the {@link HealthCheck} keeps this candidate out of the election, if it does} */
     public synchronized Optional<String> checkFailure() {
-        return Optional.ofNullable(checkFailure);
+        return Optional.ofNullable(checkFailure).map(HealthMonitor.Failure::text);
     }
 
     /**

@@ -61,6 +61,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private volatile Consumer<String> beforeLost = why -> {};
     private volatile @Nullable String lock;
     private volatile boolean isLeadership;
+    private volatile boolean wasHeld;
     private volatile boolean areObserversNotified;
 
     // Guarded by this.
@@ -199,6 +200,11 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         isLeadership = true;
     }
 
+    /** Notes that the client has learned that this lease holds its lock. */
+    void markHeld() {
+        wasHeld = true;
+    }
+
     boolean isOfLockOrPermit() {
         return lock != null && !isLeadership;
     }
@@ -282,7 +288,6 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             return;
         }
         if (RecipeFailures.code(failure).equals("stepping_down")) {
-            explain(Tenure.Cause.RESIGNED, "");
             stepDownRequest.complete(true);
             renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
             return;
@@ -374,15 +379,25 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     /** See {@link Tenure#explain}. */
     synchronized void explain(Tenure.Cause cause, String text) {
-        if (releaseReason == null && leftNanos() > 0) {
+        if (releaseReason == null && remainingNanos() > 0) {
             releaseReason = new ReleaseReason(cause, text);
         }
     }
 
     /** Returns what the release of a lock reports, or null for nothing. */
     private synchronized @Nullable ReleaseReason releaseReason(boolean wasOverdue) {
-        if (releaseReason != null || lock == null) {
+        if (lock == null || (wasHeld && releaseReason != null)) {
             return releaseReason;
+        }
+        if (!wasHeld) {
+            return isLost || wasOverdue || isLeadership
+                    ? new ReleaseReason(Tenure.Cause.RESIGNED, "it never used the lock")
+                    : null;
+        }
+        if (stepDownRequest.isDone()) {
+            return wasOverdue || reason().equals(Tenure.ASKED)
+                    ? new ReleaseReason(Tenure.Cause.NOT_RENEWED, "it kept the lock until its time ran out")
+                    : new ReleaseReason(Tenure.Cause.RESIGNED, "");
         }
         if (wasOverdue || reason().startsWith(NOT_RENEWED)) {
             return new ReleaseReason(

@@ -71,25 +71,36 @@ final class LeaseTest {
     }
 
     @Test
-    void revocationOutlastsALongOutageAndReportsTheLoss() {
+    void oneRevocationProbesInALongOutageAndTheOthersFollow() {
         try (ScriptedCalls client = ScriptedCalls.warm(true)) {
-            client.calls
-                    .leases()
-                    .startRenewing(new LeaseCalls.Granted(7, TTL), client.calls.cluster(), -TTL.toNanos())
-                    .forLock("job")
-                    .close();
+            for (int id = 1; id <= 3; id++) {
+                RenewingLease lease = client.calls
+                        .leases()
+                        .startRenewing(new LeaseCalls.Granted(id, TTL), client.calls.cluster(), -TTL.toNanos())
+                        .forLock("job");
+                if (id == 1) {
+                    lease.markHeld();
+                }
+                lease.close();
+            }
             for (int second = 0; second < 60; second++) {
                 client.rest().forEach(request -> request.respond(Response.drop()));
                 client.advanceMillis(1_000);
             }
             client.advanceMillis(1_000);
-            List<ScriptedCalls.Sent> open = client.rest();
-            assertThat(open)
-                    .isNotEmpty()
-                    .allSatisfy(sent -> assertThat(sent.request.headers().get("Idempotency-Key"))
-                            .contains("/not_renewed/"));
-            open.forEach(request -> request.respond(NOT_FOUND));
+            List<ScriptedCalls.Sent> sent = new ArrayList<>(client.rest());
+            assertThat(sent.stream().map(LeaseTest::reportedCause).distinct()).hasSize(1);
+            sent.get(sent.size() - 1).respond(NOT_FOUND);
+            List<ScriptedCalls.Sent> others = client.rest();
+            assertThat(others).hasSize(2);
+            others.forEach(request -> request.respond(NOT_FOUND));
+            sent.addAll(others);
+            assertThat(sent).map(LeaseTest::reportedCause).containsOnly("not_renewed", "resigned");
         }
+    }
+
+    private static String reportedCause(ScriptedCalls.Sent release) {
+        return release.request.headers().getOrDefault("Idempotency-Key", "").split("/", -1)[2];
     }
 
     /** Among them are answers that end any other call. */

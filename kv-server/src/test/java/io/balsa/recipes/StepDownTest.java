@@ -5,6 +5,7 @@ import static io.balsa.recipes.RecipeServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -15,8 +16,12 @@ import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
+import io.balsa.kv.CommandVersions;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +78,14 @@ final class StepDownTest {
         eventually(() -> balsa("locks job --history").output().contains(text));
     }
 
+    private boolean allowsDowngrade() throws IOException {
+        URLConnection status = URI.create(server.url + "/v1/status").toURL().openConnection();
+        status.setRequestProperty("Authorization", "Bearer " + server.operatorToken);
+        try (InputStream body = status.getInputStream()) {
+            return new ObjectMapper().readTree(body).required("commandVersion").asInt() < CommandVersions.STEP_DOWN;
+        }
+    }
+
     private void awaitWaiter() {
         eventually(() -> !lock.info().orElseThrow().queue().isEmpty());
     }
@@ -94,11 +107,14 @@ final class StepDownTest {
         });
         long fence = terms.take().fence();
         assertThat(balsa("step-down job").output()).contains("no_waiter");
+        assertThat(balsa("step-down job --fence " + (fence + 1)).exit()).isEqualTo(3);
+        assertThat(allowsDowngrade()).isTrue();
         lock.value("second").elect(this::lead);
         awaitWaiter();
 
         assertThat(balsa("step-down job").output()).contains("the new leader is second");
 
+        assertThat(allowsDowngrade()).isFalse();
         assertThat(operator.get("last")).isPresent();
         awaitWaiter();
         assertThat(balsa("step-down job --fence " + fence).exit()).isEqualTo(3);
@@ -109,13 +125,19 @@ final class StepDownTest {
     }
 
     @Test
-    void requestNeedsThePermissionOfAForcedRelease() {
-        operator.access().putRole(Role.named("app").with("job", Right.LOCK));
+    void requestNeedsThePermissionOfAForcedRelease() throws IOException {
+        operator.access().putRole(Role.named("app").with("job", Right.READ));
         operator.access().putUser("app", List.of("app"));
         try (Held held = lock.acquire(LONG);
                 BalsaClient app = server.client()
                         .token(operator.access().newToken("app").secret())
                         .build()) {
+            lock.elect(this::lead);
+            awaitWaiter();
+            assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
+                    .isInstanceOf(ForbiddenException.class);
+            assertThat(allowsDowngrade()).isTrue();
+            operator.access().putRole(Role.named("app").with("job", Right.LOCK));
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
         }
@@ -139,18 +161,21 @@ final class StepDownTest {
     @Test
     void historyHasTheHoldersReasons() throws Exception {
         AtomicBoolean isHealthy = new AtomicBoolean(true);
-        try (LeaderElection election =
-                lock.elect(HealthCheck.of(isHealthy::get).interval(Duration.ofMillis(20)), this::lead)) {
+        try (LeaderElection election = lock.elect(
+                HealthCheck.of(() -> isHealthy.get() || Integer.parseInt("secret") > 0)
+                        .interval(Duration.ofMillis(20)),
+                this::lead)) {
             terms.take();
             election.stepDown("größe\n\"" + "😀".repeat(1_000));
             awaitHistory("holder reports resigned: größe");
             terms.take();
             isHealthy.set(false);
-            awaitHistory("holder reports check_failed: it returned false");
+            awaitHistory("holder reports check_failed: it threw java.lang.NumberFormatException");
         }
         lock.elect(held -> {
             throw new IOException("secret");
         });
         awaitHistory("holder reports failed: the task threw java.io.IOException");
+        assertThat(balsa("locks job --history").output()).doesNotContain("secret");
     }
 }

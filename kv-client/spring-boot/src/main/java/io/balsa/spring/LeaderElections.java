@@ -4,6 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
+import io.balsa.client.internal.support.CheckFailedException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
-import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
@@ -271,7 +271,9 @@ public final class LeaderElections implements SmartLifecycle {
     }
 
     private boolean mayLead(String election, List<LeaderHealthCheck> beans) throws Exception {
-        Assert.state(wantsToLead(election), "no job of this election has an active schedule on this instance");
+        if (!wantsToLead(election)) {
+            throw new CheckFailedException("no job of this election has an active schedule on this instance", "");
+        }
         for (LeaderHealthCheck bean : beans) {
             if (!bean.isHealthy(election)) {
                 return false;

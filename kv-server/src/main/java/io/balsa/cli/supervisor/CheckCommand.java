@@ -1,5 +1,6 @@
 package io.balsa.cli.supervisor;
 
+import io.balsa.client.internal.support.CheckFailedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,8 +51,7 @@ public final class CheckCommand implements AutoCloseable {
             String reason = awaitExit(shell, errors);
             String code = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
             if (!code.equals("0")) {
-                throw new IOException((code.isEmpty() ? "it was killed" : "exit code " + code)
-                        + (reason.isEmpty() ? "" : ": " + reason));
+                throw new CheckFailedException(code.isEmpty() ? "it was killed" : "exit code " + code, reason);
             }
         } finally {
             kill();

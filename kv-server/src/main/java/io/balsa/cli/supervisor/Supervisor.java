@@ -195,6 +195,8 @@ public final class Supervisor implements AutoCloseable {
             String cause = causeOfLoss(job, lease);
             explain(lease, Tenure.Cause.NOT_RENEWED, cause);
             job.print(() -> report.accept("cause: " + cause));
+        } else if (job.wasKilled() && System.nanoTime() - graceStart > grace.toNanos()) {
+            explain(lease, Tenure.Cause.FAILED, "the program did not stop in time, and was killed");
         }
     }
 
