@@ -232,6 +232,29 @@ final class LockCommandTest {
         await().atMost(LATE_MAX).until(() -> hung.stream().noneMatch(ProcessHandle::isAlive));
         signal("TERM", balsa.pid());
         assertThat(exit(balsa)).isEqualTo(143);
+        assertThat(exit(balsa("locks", "checked", "--history"))).isZero();
+        assertThat(said()).contains("holder reports check_failed: exit code 1\n");
+    }
+
+    @Test
+    void historyShowsHowTheProgramEnded() throws Exception {
+        assertThat(exit(balsa("lock", "ended", "--", "sh", "-c", "exit 7"))).isEqualTo(7);
+        assertThat(exit(balsa("lock", "ended", "--", "sh", "-c", "kill -9 $$"))).isEqualTo(137);
+        balsa("elect", "ended", "--", "sh", "-c", "trap '' TERM; echo ignoring; sleep 300");
+        awaitOutput("ignoring");
+        Process successor = balsa("lock", "ended", "--", "true");
+        DistributedLock lock = client.lock("ended");
+        await().atMost(LATE_MAX).until(() -> !lock.info().orElseThrow().queue().isEmpty());
+        lock.requestStepDown(lock.holder().orElseThrow().fence(), LATE_MAX);
+        assertThat(exit(successor)).isZero();
+
+        assertThat(exit(balsa("locks", "ended", "--history"))).isZero();
+        assertThat(said())
+                .containsSubsequence(
+                        "exited: the program exited with code 0",
+                        "failed: the program did not stop in time",
+                        "failed: the program was killed by signal 9",
+                        "failed: the program exited with code 7");
     }
 
     @Test
