@@ -67,7 +67,9 @@ final class Gateway implements AutoCloseable {
     }
 
     private void handle(HttpProxy.Request request, HttpProxy.Link client) throws IOException, InterruptedException {
-        (isKeyRequest(request) ? keyRequests : otherRequests).incrementAndGet();
+        // A probe belongs to the status check, which all calls share.
+        boolean isAttempt = isKeyRequest(request) && !request.target().contains("?probe");
+        (isAttempt ? keyRequests : otherRequests).incrementAndGet();
         int writes = request.method().equals("GET") ? 0 : 1;
         writesInTransit.addAndGet(writes);
         try {
