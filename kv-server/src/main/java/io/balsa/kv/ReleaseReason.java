@@ -1,8 +1,9 @@
 package io.balsa.kv;
 
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * it, as {@code reason/NONCE/CAUSE/TEXT} with form-encoded text.
  */
 public record ReleaseReason(Cause cause, String text) {
+    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
+
     public enum Cause {
         RESIGNED,
         EXITED,
@@ -41,13 +44,12 @@ public record ReleaseReason(Cause cause, String text) {
         return null;
     }
 
+    /** Decodes form-encoded ASCII text. A percent sign that starts no escape stays as it is. */
     private static String decode(String encoded) {
-        String text;
-        try {
-            text = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException notEncoded) {
-            text = encoded;
-        }
+        String bytes = ESCAPE.matcher(encoded.replace('+', ' '))
+                .replaceAll(
+                        escape -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
+        String text = new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ");
     }
 }
