@@ -1,9 +1,9 @@
 package io.balsa.kv;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * it, as {@code reason/NONCE/CAUSE/TEXT} with form-encoded text.
  */
 public record ReleaseReason(Cause cause, String text) {
-    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
-
     public enum Cause {
         RESIGNED,
         EXITED,
@@ -46,10 +44,21 @@ public record ReleaseReason(Cause cause, String text) {
 
     /** Decodes form-encoded ASCII text. A percent sign that starts no escape stays as it is. */
     private static String decode(String encoded) {
-        String bytes = ESCAPE.matcher(encoded.replace('+', ' '))
-                .replaceAll(
-                        escape -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
-        String text = new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.allocate(encoded.length());
+        int at = 0;
+        while (at < encoded.length()) {
+            char next = encoded.charAt(at++);
+            if (next == '%'
+                    && at + 1 < encoded.length()
+                    && HexFormat.isHexDigit(encoded.charAt(at))
+                    && HexFormat.isHexDigit(encoded.charAt(at + 1))) {
+                bytes.put((byte) HexFormat.fromHexDigits(encoded, at, at + 2));
+                at += 2;
+            } else {
+                bytes.put((byte) (next == '+' ? ' ' : next));
+            }
+        }
+        String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ");
     }
 }
