@@ -15,12 +15,16 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <excludePackageNames>io.balsa.spring.internal.*</excludePackageNames>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
     <!-- The newest version on Maven Central. -->
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
     <!-- The version that Spring Boot 4 manages. -->
     <spring-integration-7.version>7.2.0</spring-integration-7.version>
+    <!-- The versions for Spring Boot 3 and 4. -->
+    <spring-cloud-4.version>4.3.3</spring-cloud-4.version>
+    <spring-cloud-5.version>5.1.0</spring-cloud-5.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -96,6 +100,12 @@
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud-4.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -183,6 +193,15 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Metadata for the tests' properties would hide that of the starter. -->
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -216,7 +235,7 @@
                 <exclude>org.springframework.boot:spring-boot-health</exclude>
               </classpathDependencyExcludes>
               <!-- Slower tests that exercise nothing specific to a version run only once. -->
-              <excludedGroups>slow</excludedGroups>
+              <excludedGroups>slow &amp; !each-version</excludedGroups>
               <systemPropertyVariables>
                 <expected.spring-boot.version>${spring-boot-3.version}</expected.spring-boot.version>
               </systemPropertyVariables>
@@ -253,6 +272,11 @@
                   <artifactId>spring-integration-core</artifactId>
                   <version>${spring-integration-7.version}</version>
                 </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-context</artifactId>
+                  <version>${spring-cloud-5.version}</version>
+                </additionalClasspathDependency>
               </additionalClasspathDependencies>
               <systemPropertyVariables>
                 <expected.spring-boot.version>${spring-boot.version}</expected.spring-boot.version>
@@ -277,8 +301,9 @@
             <includes>
               <include>io.balsa.spring</include>
             </includes>
-            <!-- japicmp mistakes a new annotation element with a default for an abstract method. -->
             <excludes>
+              <exclude>io.balsa.spring.internal</exclude>
+              <!-- japicmp mistakes a new annotation element with a default for an abstract method. -->
               <exclude>io.balsa.spring.LeaderOnly#timeout()</exclude>
             </excludes>
             <onlyModified>true</onlyModified>

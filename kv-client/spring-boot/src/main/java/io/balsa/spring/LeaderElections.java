@@ -104,6 +104,17 @@ public final class LeaderElections implements SmartLifecycle {
         activeSchedules.merge(election, -1, Integer::sum);
     }
 
+    /** Runs a refresh of beans, which removes their schedules for a while, without leaving any election for that. */
+    void keepCandidaciesDuring(Runnable refresh) {
+        List<String> kept = names.stream().filter(this::wantsToLead).toList();
+        kept.forEach(election -> activeSchedules.merge(election, 1, Integer::sum));
+        try {
+            refresh.run();
+        } finally {
+            kept.forEach(this::scheduleRemoved);
+        }
+    }
+
     boolean wantsToLead(String election) {
         return joined.contains(election) || activeSchedules.getOrDefault(election, 0) > 0;
     }

@@ -17,17 +17,19 @@ import org.springframework.util.StringUtils;
 final class OnEmbeddedNode extends SpringBootCondition {
     private static final String NODE_CLASS = "io.balsa.embedded.BalsaNode";
 
-    @Override
-    public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        Binder binder = Binder.get(context.getEnvironment());
-        boolean enabled = binder.bind(EmbeddedProperties.PREFIX + ".enabled", Boolean.class)
+    static boolean isEnabled(Binder binder) {
+        return binder.bind(EmbeddedProperties.PREFIX + ".enabled", Boolean.class)
                 .orElseGet(() -> binder
                         .bind(EmbeddedProperties.PREFIX, Bindable.mapOf(String.class, String.class))
                         .orElseGet(Map::of)
                         .values()
                         .stream()
                         .anyMatch(StringUtils::hasText));
-        if (!enabled) {
+    }
+
+    @Override
+    public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        if (!isEnabled(Binder.get(context.getEnvironment()))) {
             return ConditionOutcome.noMatch("balsa.embedded.* is not set, or balsa.embedded.enabled is false");
         }
         if (!ClassUtils.isPresent(NODE_CLASS, context.getClassLoader())) {

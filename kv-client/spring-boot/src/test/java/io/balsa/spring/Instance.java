@@ -12,12 +12,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.bootstrap.LoggingSystemShutdownListener;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -63,12 +65,17 @@ final class Instance implements AutoCloseable {
                 }
             }
         };
-        context = new SpringApplicationBuilder(Application.class)
+        SpringApplication application = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers(registration)
                 .properties("spring.main.banner-mode=off", "spring.task.scheduling.pool.size=3", "balsa.deadline=1m")
                 .properties(properties.toArray(String[]::new))
-                .run();
+                .build();
+        // This listener of Spring Cloud resets the logging, which would detach the Warnings of running instances.
+        application.setListeners(application.getListeners().stream()
+                .filter(listener -> !(listener instanceof LoggingSystemShutdownListener))
+                .toList());
+        context = application.run();
     }
 
     private static <T> void register(GenericApplicationContext context, Class<T> type, Object bean) {
@@ -93,6 +100,10 @@ final class Instance implements AutoCloseable {
 
     LeaderElections elections() {
         return context.getBean(LeaderElections.class);
+    }
+
+    String resolve(String placeholders) {
+        return context.getEnvironment().resolveRequiredPlaceholders(placeholders);
     }
 
     BalsaClient client() {

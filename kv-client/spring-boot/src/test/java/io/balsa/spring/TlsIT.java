@@ -79,7 +79,12 @@ class TlsIT {
     }
 
     private static Instance start(String... properties) {
-        List<String> all = new ArrayList<>(List.of(properties));
+        return start(List.of(), properties);
+    }
+
+    private static Instance start(List<String> common, String... properties) {
+        List<String> all = new ArrayList<>(common);
+        all.addAll(List.of(properties));
         all.add("balsa.endpoints=" + node.url());
         return new Instance(all, Bundles.class);
     }
@@ -134,6 +139,35 @@ class TlsIT {
                     .getAsync("absent")
                     .handle((result, failure) -> failure == null)
                     .get());
+        }
+    }
+
+    @Test
+    @Tag("each-version")
+    void anImportUsesThePemFilesOrFollowsTheBundle() {
+        node.client().put("tls/application.yml", "host: db1");
+        try (Instance instance = start(
+                "spring.config.import=balsa:tls",
+                "balsa.tls.trust=" + certificate,
+                "balsa.tls.certificate=" + certificate,
+                "balsa.tls.key=" + key)) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+        }
+        List<String> bundles = List.of(
+                "spring.config.import=optional:balsa:tls",
+                "spring.ssl.bundle.pem.anonymous.truststore.certificate=" + certificate.toUri(),
+                "spring.ssl.bundle.jks.complete.keystore.location=" + store.toUri(),
+                "spring.ssl.bundle.jks.complete.keystore.password=" + PASSWORD,
+                "spring.ssl.bundle.jks.complete.truststore.location=" + store.toUri(),
+                "spring.ssl.bundle.jks.complete.truststore.password=" + PASSWORD);
+        try (Instance instance = start(bundles, "balsa.tls.bundle=complete")) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+        }
+        try (Instance instance = start(bundles, "balsa.tls.bundle=anonymous", "balsa.deadline=1s")) {
+            assertThat(instance.resolve("${host:none}")).isEqualTo("none");
+            SslBundle complete = instance.context.getBean(SslBundles.class).getBundle("complete");
+            instance.context.getBean(SslBundleRegistry.class).updateBundle("anonymous", complete);
+            eventually(() -> instance.resolve("${host:none}").equals("db1"));
         }
     }
 

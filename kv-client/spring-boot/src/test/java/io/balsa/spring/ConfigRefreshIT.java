@@ -1,0 +1,195 @@
+package io.balsa.spring;
+
+import static io.balsa.spring.ConfigFiles.details;
+import static io.balsa.spring.Instance.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.junit.BalsaCluster;
+import io.balsa.junit.TestCluster;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** The refresh of beans by {@code spring-cloud-context} after an imported file has changed. */
+@BalsaCluster(nodes = 1)
+@Timeout(180)
+@Tag("slow")
+@Tag("each-version")
+class ConfigRefreshIT {
+    private final ConfigFiles files;
+    private final Probe probe = new Probe();
+    private final Checks checks = new Checks();
+    private final Warnings warnings = new Warnings();
+
+    ConfigRefreshIT(TestCluster cluster) {
+        files = new ConfigFiles(cluster);
+    }
+
+    @ConfigurationProperties("db")
+    public static class Database {
+        private volatile int port;
+
+        public int getPort() {
+            return port;
+        }
+
+        public void setPort(int port) {
+            this.port = port;
+        }
+    }
+
+    static class Address {
+        private final String text;
+
+        Address(String text) {
+            this.text = text;
+        }
+
+        public String text() {
+            return text;
+        }
+    }
+
+    static class Report {
+        private final Runnable work;
+
+        Report(Runnable work) {
+            this.work = work;
+        }
+
+        @Scheduled(fixedDelay = 20)
+        @LeaderOnly("${election}")
+        public void run() {
+            work.run();
+        }
+    }
+
+    /** Reads the host and the port, with an action of the test between them. */
+    static class Probe {
+        volatile Runnable between = () -> {};
+        volatile String reported = "";
+
+        String read(Environment environment) {
+            String host = environment.getProperty("db.host");
+            between.run();
+            return host + ":" + environment.getProperty("db.port");
+        }
+    }
+
+    @ImportAutoConfiguration({RefreshAutoConfiguration.class, ConfigurationPropertiesRebinderAutoConfiguration.class})
+    @EnableConfigurationProperties(Database.class)
+    static class Beans {
+        @Bean
+        @RefreshScope
+        Report report(Probe probe, Environment environment) {
+            String address = probe.read(environment);
+            return new Report(() -> probe.reported = address);
+        }
+
+        @Bean
+        @Lazy
+        @RefreshScope
+        Address address(Probe probe, Environment environment) {
+            return new Address(probe.read(environment));
+        }
+    }
+
+    private Instance start() {
+        files.push("application.yml", "db: {host: db1, port: 5432}");
+        return files.start(
+                List.of(
+                        "election=" + files.prefix,
+                        "balsa.health-check.interval=100ms",
+                        "balsa.health-check.failure-threshold=1"),
+                Beans.class,
+                probe,
+                warnings,
+                checks);
+    }
+
+    static class Checks implements LeaderHealthCheck {
+        final AtomicInteger passed = new AtomicInteger();
+
+        @Override
+        public boolean isHealthy(String election) {
+            passed.incrementAndGet();
+            return true;
+        }
+    }
+
+    @Test
+    void aSlowRefreshKeepsTheLeadershipAndTheSchedule() throws Exception {
+        try (Instance instance = start()) {
+            LeadershipGainedEvent gained = instance.nextEvent(LeadershipGainedEvent.class);
+            eventually(() -> probe.reported.equals("db1:5432"));
+            probe.between = () -> {
+                int before = checks.passed.get();
+                eventually(
+                        () -> checks.passed.get() > before + 3 || !gained.held().isAlive());
+            };
+
+            files.push("application.yml", "db: {host: db2, port: 6432}");
+            assertThat(files.nextEvent().names()).containsExactly("db.host", "db.port");
+            assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(6432);
+            eventually(() -> probe.reported.equals("db2:6432"));
+            assertThat(instance.recorder.events).isEmpty();
+            assertThat(gained.held().isAlive()).isTrue();
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
+    void aBeanThatIsCreatedDuringAChangeReadsOneRevision() throws Exception {
+        try (Instance instance = start()) {
+            probe.between = () -> {
+                probe.between = () -> {};
+                files.push("application.yml", "db: {host: db2, port: 6432}");
+                eventually(() ->
+                        isUpdateWaiting() || instance.resolve("${db.port}").equals("6432"));
+            };
+            assertThat(instance.context
+                            .getBean("scopedTarget.address", Address.class)
+                            .text())
+                    .isEqualTo("db1:5432");
+            assertThat(files.nextEvent().names()).contains("db.port");
+            assertThat(instance.context.getBean("address", Address.class).text())
+                    .isEqualTo("db2:6432");
+        }
+    }
+
+    private static boolean isUpdateWaiting() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("whileIdle"));
+    }
+
+    @Test
+    void aValueThatDoesNotBindIsReportedByName() throws Exception {
+        try (Instance instance = start()) {
+            files.push("application.yml", "db: {host: db1, port: hunter2}");
+            assertThat(files.nextEvent().names()).containsExactly("db.port");
+            assertThat(details(instance)).contains("property 'db.port'").doesNotContain("hunter2");
+            assertThat(warnings.messages.toString())
+                    .contains("property 'db.port'")
+                    .doesNotContain("hunter2");
+
+            files.push("application.yml", "db: {host: db1, port: 6432}");
+            assertThat(files.nextEvent().names()).containsExactly("db.port");
+            assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(6432);
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+}
