@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
                     + " object whose 'type' is put, delete, progress or reset. A progress event marks"
                     + " the end of the --initial keys. A reset event means that changes after"
                     + " 'revision' were lost; with --initial, all keys are then printed again.",
+            "In JSON, a change has 'more' unless it is the last one of its transaction. All --initial keys have it.",
             "If a key's lease expired, its delete has 'expired' in JSON, and is marked on a terminal."
         },
         footerHeading = "%nExample:%n",
@@ -108,7 +109,10 @@ public final class WatchCommand implements Callable<Integer> {
 
         @Override
         public void changed(Changes changes) {
+            int remaining = changes.changes().size();
             for (Change change : changes.changes()) {
+                remaining--;
+                boolean more = changes.revision() == 0 || remaining > 0;
                 if (options.json()) {
                     print(json -> {
                         json.writeStringField("type", change.now().isPresent() ? "put" : "delete");
@@ -124,6 +128,9 @@ public final class WatchCommand implements Callable<Integer> {
                         if (change.previous().isPresent()) {
                             Json.keyValueField(
                                     json, "previous", change.previous().get(), true);
+                        }
+                        if (more) {
+                            json.writeBooleanField("more", true);
                         }
                     });
                 } else {

@@ -76,11 +76,21 @@ final class WatchCommandTest {
         assertThat(linesOf(4, "app/", "--initial", "-o", "json"))
                 .containsExactly(
                         "{\"type\":\"put\",\"revision\":40,\"key\":\"app/a\",\"value\":\"1\\n2\\u001B[31m\",\"encoding\":\"utf8\","
-                                + "\"version\":1,\"createRevision\":40,\"modRevision\":40}",
+                                + "\"version\":1,\"createRevision\":40,\"modRevision\":40,\"more\":true}",
                         "{\"type\":\"progress\",\"revision\":57}",
                         "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\",\"value\":\"/w==\",\"encoding\":\"base64\","
                                 + "\"version\":2,\"createRevision\":50,\"modRevision\":58}",
                         "{\"type\":\"delete\",\"revision\":59,\"key\":\"app/a\"}");
+    }
+
+    @Test
+    void onlyTheLastChangeOfATransactionLacksMore() {
+        events = """
+                {"type":"delete","revision":58,"key":"db/host","more":true}
+                {"type":"delete","revision":58,"key":"db/port"}
+                {"type":"delete","revision":59,"key":"db/user"}
+                """;
+        assertThat(linesOf(3, "-o", "json")).isEqualTo(events.lines().toList());
     }
 
     @Test
