@@ -1,5 +1,9 @@
 package io.balsa.cli.history;
 
+import io.balsa.cli.plan.Difference;
+import io.balsa.cli.plan.DifferencePrinter;
+import io.balsa.cli.plan.Differences;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Revision;

@@ -1,5 +1,6 @@
 package io.balsa.cli.history;
 
+import io.balsa.cli.plan.Differences;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CompactedException;
 import io.balsa.client.Key;

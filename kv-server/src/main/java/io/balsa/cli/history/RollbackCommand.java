@@ -1,6 +1,15 @@
 package io.balsa.cli.history;
 
 import io.balsa.api.keys.KeyService;
+import io.balsa.cli.plan.Difference;
+import io.balsa.cli.plan.DifferencePrinter;
+import io.balsa.cli.plan.Differences;
+import io.balsa.cli.plan.LeaseCheck;
+import io.balsa.cli.plan.PlanOptions;
+import io.balsa.cli.plan.PlanSummary;
+import io.balsa.cli.plan.PlanWriter;
+import io.balsa.cli.plan.Values;
+import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
@@ -12,11 +21,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RevisionView;
 import io.balsa.client.UnknownOutcomeException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,8 +48,8 @@ import picocli.CommandLine.ParentCommand;
             "  balsa rollback config/db --to 57 --yes"
         })
 public final class RollbackCommand extends ClientCommand {
-    static final String ATOMIC_LIMIT = RollbackPlan.KEYS_MAX + " keys, " + (RollbackPlan.WRITTEN_BYTES_MAX >> 20)
-            + " MiB of restored values and " + (RollbackPlan.REPLACED_BYTES_MAX >> 20) + " MiB of replaced values";
+    static final String ATOMIC_LIMIT = WritePlan.KEYS_MAX + " keys, " + (WritePlan.WRITTEN_BYTES_MAX >> 20)
+            + " MiB of restored values and " + (WritePlan.REPLACED_BYTES_MAX >> 20) + " MiB of replaced values";
 
     @ParentCommand
     private @Nullable StandardStreams streams;
@@ -63,17 +68,11 @@ public final class RollbackCommand extends ClientCommand {
             description = "Revision to restore. To undo the change made at revision 58, use 57." + Revision.TIME_HELP)
     private Revision to = Revision.NOW;
 
-    @Option(names = "--yes", description = "Do not ask for confirmation. Required without a terminal.")
-    private boolean yes;
-
-    @Option(names = "--dry-run", description = "Show the changes without applying them.")
-    private boolean dryRun;
+    @Mixin
+    private final PlanOptions review = new PlanOptions();
 
     @Option(names = "--atomic", description = "Change nothing if the rollback does not fit into one transaction.")
     private boolean atomic;
-
-    @Option(names = "--keys-only", description = "Print the changed keys without their values.")
-    private boolean keysOnly;
 
     private long skipped;
 
@@ -81,12 +80,9 @@ public final class RollbackCommand extends ClientCommand {
     protected int call(BalsaClient client) throws IOException {
         keys.validate();
         List<CallOption> options = fence.options();
-        if (!yes && !dryRun && !Objects.requireNonNull(streams).isTerminal()) {
-            throw new IllegalArgumentException("there is no terminal to ask for confirmation; use --dry-run to show the"
-                    + " changes, or --yes to apply them");
-        }
+        review.validate(Objects.requireNonNull(streams));
         RevisionView target = to.view(client, line().getErr());
-        try (RollbackPlan plan = new RollbackPlan()) {
+        try (WritePlan plan = new WritePlan()) {
             if (!prepare(client, target, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
@@ -105,21 +101,22 @@ public final class RollbackCommand extends ClientCommand {
             if (plan.transactions() > 1 && !announceNotAtomic(plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
-            if (dryRun) {
+            if (review.isDryRun()) {
                 summarize("would roll back " + scope + skippedText(), plan, null);
                 return ExitCodes.OK;
             }
-            if (!yes && !confirm("Roll back " + scope + (plan.transactions() == 1 ? " atomically?" : "?"))) {
+            String question = "Roll back " + scope + (plan.transactions() == 1 ? " atomically?" : "?");
+            if (!review.confirm(question, streams, line().getErr())) {
                 line().getErr().println("balsa: cancelled; nothing was rolled back");
                 return ExitCodes.NOT_APPLIED;
             }
-            return apply(plan, new RollbackWriter(client, options), scope);
+            return apply(plan, new PlanWriter(client, options, "rolled back"), scope);
         }
     }
 
     /** Prints the changes and adds them to the plan. Returns false if one of them cannot be written. */
-    private boolean prepare(BalsaClient client, RevisionView target, RollbackPlan plan) throws IOException {
-        DifferencePrinter printer = new DifferencePrinter(line().getOut(), json(), keysOnly);
+    private boolean prepare(BalsaClient client, RevisionView target, WritePlan plan) throws IOException {
+        DifferencePrinter printer = review.printer(line().getOut(), json());
         LeaseCheck leases = new LeaseCheck(client);
         Differences differences = keys.compare(client, client.history().pin(), target);
         for (Difference next = differences.next(); next != null; next = differences.next()) {
@@ -145,7 +142,7 @@ public final class RollbackCommand extends ClientCommand {
     }
 
     /** Warns that the rollback needs several transactions. Returns false if the user required an atomic rollback. */
-    private boolean announceNotAtomic(RollbackPlan plan) {
+    private boolean announceNotAtomic(WritePlan plan) {
         line().getErr()
                 .println("balsa: this rollback is not atomic: it needs " + plan.transactions()
                         + " transactions, because one is limited to " + ATOMIC_LIMIT
@@ -153,17 +150,7 @@ public final class RollbackCommand extends ClientCommand {
         return !atomic;
     }
 
-    private boolean confirm(String question) throws IOException {
-        PrintWriter err = line().getErr();
-        err.print(question + " [y/N] ");
-        err.flush();
-        String answer = new BufferedReader(
-                        new InputStreamReader(Objects.requireNonNull(streams).in(), StandardCharsets.UTF_8))
-                .readLine();
-        return answer != null && answer.strip().matches("(?i)y|yes");
-    }
-
-    private int apply(RollbackPlan plan, RollbackWriter writer, String scope) throws IOException {
+    private int apply(WritePlan plan, PlanWriter writer, String scope) throws IOException {
         try {
             writer.apply(plan);
         } catch (BalsaException failure) {
@@ -189,17 +176,7 @@ public final class RollbackCommand extends ClientCommand {
     }
 
     /** Prints the summary of the rollback. {@code writer} is null if nothing was written. */
-    private void summarize(String text, RollbackPlan plan, @Nullable RollbackWriter writer) throws IOException {
-        print(text, json -> {
-            json.writeStringField("type", "summary");
-            json.writeNumberField("changes", plan.writes());
-            json.writeNumberField("skipped", skipped);
-            json.writeNumberField("transactions", plan.transactions());
-            json.writeBooleanField("applied", writer != null);
-            if (writer != null) {
-                json.writeNumberField("revision", writer.lastRevision());
-                json.writeNumberField("undoRevision", writer.undoRevision());
-            }
-        });
+    private void summarize(String text, WritePlan plan, @Nullable PlanWriter writer) throws IOException {
+        print(text, new PlanSummary(plan, skipped, writer));
     }
 }

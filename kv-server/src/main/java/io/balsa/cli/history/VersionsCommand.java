@@ -1,6 +1,7 @@
 package io.balsa.cli.history;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;

@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
@@ -16,25 +16,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of a rollback, divided into transactions. They are kept in a temporary file, for three reasons: memory use
- * is constant, exactly what the user confirmed is applied, and the rollback can finish even if its own writes push the
+ * The writes of a rollback or push, divided into transactions. They are kept in a temporary file, for three reasons: memory use
+ * is constant, exactly what the user confirmed is applied, and a rollback can finish even if its own writes push the
  * target revision out of the history. Add all writes first, then read the transactions.
  */
-final class RollbackPlan implements AutoCloseable {
+public final class WritePlan implements AutoCloseable {
     /** The servers' {@code txnEntries} limit. */
-    static final int KEYS_MAX = 128;
+    public static final int KEYS_MAX = 128;
 
     /**
      * The limit on the bytes that one transaction writes. Even as base64 and with keys of {@link #UNCOUNTED_KEY_BYTES}, the request stays
      * within the servers' {@code requestBytes} limit.
      */
-    static final int WRITTEN_BYTES_MAX = 1 << 20;
+    public static final int WRITTEN_BYTES_MAX = 1 << 20;
 
     /**
      * The limit on the old values that one transaction replaces. The servers discard the history if one write changes
-     * over 16 MiB, which would make the rollback irreversible.
+     * over 16 MiB, which would make the change irreversible.
      */
-    static final int REPLACED_BYTES_MAX = 8 << 20;
+    public static final int REPLACED_BYTES_MAX = 8 << 20;
 
     private static final int UNCOUNTED_KEY_BYTES = 480;
     private static final int DELETE = -1;
@@ -71,27 +71,27 @@ final class RollbackPlan implements AutoCloseable {
      * Creates the plan's temporary file, which only its owner can read. On Unix it is unlinked immediately, so no crash
      * leaves values behind.
      */
-    RollbackPlan() throws IOException {
+    public WritePlan() throws IOException {
         file = FileChannel.open(
-                Files.createTempFile("balsa-rollback", null),
+                Files.createTempFile("balsa-plan", null),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
         out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
     }
 
-    long writes() {
+    public long writes() {
         return writes;
     }
 
-    long transactions() {
+    public long transactions() {
         return transactions;
     }
 
     /**
      * Adds the write that changes a key from its current state ({@code before}) to its target state ({@code after}).
      */
-    void add(Difference difference) throws IOException {
+    public void add(Difference difference) throws IOException {
         KeyValue current = difference.before();
         KeyValue target = difference.after();
         byte[] key = difference.key().bytes();

@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Where a rollback is divided into transactions. */
-final class RollbackPlanTest {
+final class WritePlanTest {
     private static final int MIB = 1 << 20;
 
     private static List<Integer> transactionSizes(String key, int count, int replacedBytes, int writtenBytes)
             throws IOException {
-        try (RollbackPlan plan = new RollbackPlan()) {
+        try (WritePlan plan = new WritePlan()) {
             for (int i = 0; i < count; i++) {
                 plan.add(new Difference(Key.of(key), entry(key, replacedBytes), entry(key, writtenBytes)));
             }

@@ -1,17 +1,17 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import io.balsa.client.KeyValue;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /** Merges two listings in key order and finds their differences. Holds only one entry of each listing. */
-final class Differences {
+public final class Differences {
     private final Iterator<KeyValue> first;
     private final Iterator<KeyValue> second;
     private @Nullable KeyValue nextOfFirst;
     private @Nullable KeyValue nextOfSecond;
 
-    Differences(Iterator<KeyValue> first, Iterator<KeyValue> second) {
+    public Differences(Iterator<KeyValue> first, Iterator<KeyValue> second) {
         this.first = first;
         this.second = second;
         nextOfFirst = take(first);
@@ -22,8 +22,7 @@ final class Differences {
      * Returns the next difference, or null after the last one. A key that was rewritten with the same value and lease
      * is not a difference.
      */
-    @Nullable
-    Difference next() {
+    public @Nullable Difference next() {
         while (true) {
             KeyValue before = nextOfFirst;
             KeyValue after = nextOfSecond;

@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Prints differences, as a line diff of the values or as JSON. */
-record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
-    void print(Difference difference) throws IOException {
+public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
+    public void print(Difference difference) throws IOException {
         if (json) {
             Json.line(out, fields -> write(fields, difference.type(), difference));
             return;
@@ -21,8 +21,8 @@ record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
         }
     }
 
-    /** Prints a difference that a rollback leaves in place. */
-    void printSkipped(Difference difference, String reason) throws IOException {
+    /** Prints a difference that is left in place. */
+    public void printSkipped(Difference difference, String reason) throws IOException {
         if (json) {
             Json.line(out, fields -> {
                 write(fields, "skip", difference);

@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ForbiddenException;
@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds out whether a key can be attached to its former lease again. The servers check this again at the write. */
-final class LeaseCheck {
+public final class LeaseCheck {
     static final String LEASE_NOT_FOUND = "lease_not_found";
 
     private static final int CACHED_MAX = 10_000;
@@ -16,12 +16,12 @@ final class LeaseCheck {
     private final BalsaClient client;
     private final Map<Long, Optional<String>> cache = new HashMap<>();
 
-    LeaseCheck(BalsaClient client) {
+    public LeaseCheck(BalsaClient client) {
         this.client = client;
     }
 
     /** Returns why the lease cannot be used. The result is empty if it is usable, and for lease 0 (no lease). */
-    Optional<String> obstacle(long lease) {
+    public Optional<String> obstacle(long lease) {
         if (cache.size() >= CACHED_MAX) {
             cache.clear();
         }

@@ -1,8 +1,8 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.history.LineDiff.Line;
+import io.balsa.cli.plan.LineDiff.Line;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

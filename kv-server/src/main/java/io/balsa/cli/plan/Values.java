@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import io.balsa.cli.support.Table;
 import io.balsa.client.KeyValue;
@@ -8,11 +8,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Converts stored data to text that is safe to print on a terminal. */
-final class Values {
+public final class Values {
     private Values() {}
 
     /** Returns the value as text, or null if it is not valid UTF-8. */
-    static @Nullable String text(KeyValue entry) {
+    public static @Nullable String text(KeyValue entry) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(entry.value()).toString();
         } catch (CharacterCodingException binary) {
@@ -21,12 +21,12 @@ final class Values {
     }
 
     /** Describes a binary value by its size and first bytes. */
-    static String binary(KeyValue entry) {
+    public static String binary(KeyValue entry) {
         return Table.binary(entry);
     }
 
     /** Escapes control characters other than tabs, and invisible ones, which could hide a difference. */
-    static String escaped(String text) {
+    public static String escaped(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
             if (c == '\r' || c == '\n') {
@@ -41,7 +41,7 @@ final class Values {
     }
 
     /** Formats a count with its noun, such as {@code 1 key} or {@code 2 keys}. */
-    static String count(long number, String noun) {
+    public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

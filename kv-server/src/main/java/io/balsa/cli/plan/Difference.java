@@ -1,4 +1,4 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param before null if the key exists only in the second state
  * @param after null if the key exists only in the first state
  */
-record Difference(
+public record Difference(
         Key key, @Nullable KeyValue before, @Nullable KeyValue after) {
     /** Returns the operation that turns the first state into the second. */
     String type() {

@@ -1,6 +1,6 @@
-package io.balsa.cli.history;
+package io.balsa.cli.plan;
 
-import io.balsa.cli.history.RollbackPlan.Write;
+import io.balsa.cli.plan.WritePlan.Write;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.KeyValue;
@@ -14,15 +14,18 @@ import java.io.IOException;
 import java.util.List;
 
 /** Applies a plan. Every write is conditional on the revision that its key had when the plan was made. */
-final class RollbackWriter {
+public final class PlanWriter {
     private final BalsaClient client;
     private final CallOption[] options;
+    private final String participle;
 
     private long applied;
     private long firstRevision;
     private long lastRevision;
 
-    RollbackWriter(BalsaClient client, List<CallOption> options) {
+    /** Creates a writer whose messages use {@code participle}, such as "rolled back". */
+    public PlanWriter(BalsaClient client, List<CallOption> options, String participle) {
+        this.participle = participle;
         this.client = client;
         this.options = options.toArray(CallOption[]::new);
     }
@@ -32,7 +35,7 @@ final class RollbackWriter {
      *
      * @throws PreconditionFailedException if a key was changed or a lease ended after the plan was made
      */
-    void apply(RollbackPlan plan) throws IOException {
+    public void apply(WritePlan plan) throws IOException {
         for (long i = 0; i < plan.transactions(); i++) {
             List<Write> writes = plan.nextTransaction();
             lastRevision = commit(writes);
@@ -42,16 +45,16 @@ final class RollbackWriter {
     }
 
     /** Returns the number of writes that are known to have been applied. */
-    long applied() {
+    public long applied() {
         return applied;
     }
 
-    /** Returns the revision just before the rollback's first write. Rolling back to it undoes the rollback. */
-    long undoRevision() {
+    /** Returns the revision just before the first write. Rolling back to it undoes the plan. */
+    public long undoRevision() {
         return firstRevision - 1;
     }
 
-    long lastRevision() {
+    public long lastRevision() {
         return lastRevision;
     }
 
@@ -59,7 +62,7 @@ final class RollbackWriter {
         Txn txn = Txn.when(writes.stream()
                         .map(write -> Txn.modRevision(write.key(), write.expectedRevision()))
                         .toArray(TxnCondition[]::new))
-                .then(writes.stream().map(RollbackWriter::operation).toArray(TxnOperation[]::new));
+                .then(writes.stream().map(PlanWriter::operation).toArray(TxnOperation[]::new));
         TxnResult result;
         try {
             result = client.commit(txn, options);
@@ -91,6 +94,6 @@ final class RollbackWriter {
 
     private PreconditionFailedException conflict(String cause) {
         return new PreconditionFailedException(
-                cause + " after the changes were listed" + (applied == 0 ? "; nothing was rolled back" : ""), 0);
+                cause + " after the changes were listed" + (applied == 0 ? "; nothing was " + participle : ""), 0);
     }
 }

@@ -1,0 +1,48 @@
+package io.balsa.cli.plan;
+
+import io.balsa.cli.support.StandardStreams;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
+
+/** The options with which the user reviews and confirms a plan. Filled by picocli. */
+public final class PlanOptions {
+    @Option(names = "--yes", description = "Do not ask for confirmation. Required without a terminal.")
+    private boolean yes;
+
+    @Option(names = "--dry-run", description = "Show the changes without applying them.")
+    private boolean dryRun;
+
+    @Option(names = "--keys-only", description = "Print the changed keys without their values.")
+    private boolean keysOnly;
+
+    public boolean isDryRun() {
+        return dryRun;
+    }
+
+    public DifferencePrinter printer(PrintWriter out, boolean json) {
+        return new DifferencePrinter(out, json, keysOnly);
+    }
+
+    /** Throws {@link IllegalArgumentException} if a confirmation is needed, but cannot be requested. */
+    public void validate(StandardStreams streams) {
+        if (!yes && !dryRun && !streams.isTerminal()) {
+            throw new IllegalArgumentException("there is no terminal to ask for confirmation; use --dry-run to show the"
+                    + " changes, or --yes to apply them");
+        }
+    }
+
+    /** Returns whether the user agrees, on the terminal or with {@code --yes}. */
+    public boolean confirm(String question, StandardStreams streams, PrintWriter err) throws IOException {
+        if (yes) {
+            return true;
+        }
+        err.print(question + " [y/N] ");
+        err.flush();
+        String answer = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
+        return answer != null && answer.strip().matches("(?i)y|yes");
+    }
+}
