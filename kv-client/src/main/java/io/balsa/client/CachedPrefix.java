@@ -72,6 +72,9 @@ public final class CachedPrefix implements AutoCloseable {
     private @Nullable NavigableMap<Key, KeyValue> cachedSnapshot;
 
     private long revision = -1;
+    /** Whether the cache has had an entry from the cluster that it was last loaded from. */
+    private boolean hasHadEntries;
+
     private long currentAtNanos;
     /** The cause of the current outage, or null if there is none. */
     private @Nullable String outage;
@@ -250,6 +253,7 @@ public final class CachedPrefix implements AutoCloseable {
             try {
                 // These steps can run out of memory. They come first, so that a retry finds the same differences.
                 announce(last, updateView.apply(missed));
+                hasHadEntries &= revision >= 0;
                 entries = listing;
                 cachedSnapshot = null;
                 next = null;
@@ -304,6 +308,7 @@ public final class CachedPrefix implements AutoCloseable {
     }
 
     private void advanceTo(long last) {
+        hasHadEntries |= !entries.isEmpty();
         revision = last;
         outage = null;
         currentAtNanos = nanoTime.getAsLong();
@@ -348,6 +353,16 @@ public final class CachedPrefix implements AutoCloseable {
         } finally {
             lock.writeLock().unlock();
         }
+    }
+
+    /**
+     * Returns whether the cache is empty because its keys were deleted. It is false for a cache that has always been
+     * empty, or whose cluster was replaced by one without these keys.
+     *
+     * @return true if the cache is empty, but has had an entry from the same cluster
+     */
+    public boolean wasEmptied() {
+        return read(() -> hasHadEntries && entries.isEmpty());
     }
 
     /** {@return the store revision up to which all changes are included in the cache} */

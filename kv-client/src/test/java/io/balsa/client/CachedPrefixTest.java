@@ -57,6 +57,19 @@ final class CachedPrefixTest {
         assertThat(cached.staleFor()).isLessThan(LONG);
     }
 
+    @Test
+    void cacheCountsAsEmptiedOnlyAfterItHadAnEntry() throws Exception {
+        CachedPrefix cached = cached((target, out) -> {
+            out.progress(57);
+            mayGoOn.await();
+            out.put(58, "app/a").delete(59, "app/a").hang();
+        });
+        assertThat(cached.wasEmptied()).isFalse();
+        mayGoOn.countDown();
+        assertThat(cached.await(59, LONG)).isTrue();
+        assertThat(cached.wasEmptied()).isTrue();
+    }
+
     /** Both keys always change together. */
     @Test
     void readersNeverSeeAPartiallyAppliedRevision() throws Exception {
