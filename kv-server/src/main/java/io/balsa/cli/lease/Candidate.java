@@ -1,6 +1,7 @@
 package io.balsa.cli.lease;
 
 import io.balsa.cli.supervisor.CheckCommand;
+import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.Supervisor;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;

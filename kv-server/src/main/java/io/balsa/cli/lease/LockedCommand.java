@@ -1,5 +1,7 @@
 package io.balsa.cli.lease;
 
+import io.balsa.cli.supervisor.Messages;
+import io.balsa.cli.supervisor.OverwriteExit;
 import io.balsa.cli.supervisor.Supervisor;
 import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.cli.support.ClientOptions;

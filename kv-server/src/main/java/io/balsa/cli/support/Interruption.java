@@ -18,8 +18,16 @@ public final class Interruption {
     private Interruption() {}
 
     public static Interruption listen() {
+        return listen(() -> {});
+    }
+
+    /** Also runs {@code wake} after the first signal, on another thread. */
+    public static Interruption listen(Runnable wake) {
         Interruption interruption = new Interruption();
-        SIGNALS.forEach((name, number) -> Signals.on(name, () -> interruption.onSignal(ExitCodes.SIGNAL + number)));
+        SIGNALS.forEach((name, number) -> Signals.on(name, () -> {
+            interruption.onSignal(ExitCodes.SIGNAL + number);
+            wake.run();
+        }));
         return interruption;
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.cli.lease;
+package io.balsa.cli.supervisor;
 
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.platform.ProgramFiles;
@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Halts {@code lock} or {@code elect} once its jar has been overwritten and no program is running. Without its classes,
+ * Halts a supervising command once its jar has been overwritten and no program is running. Without its classes,
  * the client would retry forever, and could not even be closed.
  */
-final class OverwriteExit implements AutoCloseable {
+public final class OverwriteExit implements AutoCloseable {
     private static final long INTERVAL_SECONDS = 2;
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    void start(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
+    public void start(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
         Thread thread = new Thread(() -> watch(files, messages, isProgramRunning), "balsa-files");
         thread.setDaemon(true);
         thread.start();
@@ -38,7 +38,7 @@ final class OverwriteExit implements AutoCloseable {
         }
     }
 
-    static void halt(Messages messages, String reason) {
+    public static void halt(Messages messages, String reason) {
         try (messages) {
             messages.print(reason);
         } finally {

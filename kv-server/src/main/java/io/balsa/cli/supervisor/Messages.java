@@ -1,4 +1,4 @@
-package io.balsa.cli.lease;
+package io.balsa.cli.supervisor;
 
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
@@ -9,10 +9,10 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints the messages of {@code lock} and {@code elect}, and their client's warnings. The supervised program shares
+ * Prints the messages of a supervising command, and its client's warnings. The supervised program shares
  * standard error and may fill it, so no caller waits for long. Thread-safe.
  */
-final class Messages implements AutoCloseable {
+public final class Messages implements AutoCloseable {
     private static final Logger CLIENT_LOG = Logger.getLogger(BalsaClient.class.getName());
     /** Normally keeps a message in order with the program's output, and within the time that it may use the terminal. */
     private static final long WAIT_MILLIS = 100;
@@ -20,7 +20,7 @@ final class Messages implements AutoCloseable {
     private final PrintWriter err;
     private final LogQueue queue;
 
-    Messages(PrintWriter err) {
+    public Messages(PrintWriter err) {
         this.err = err;
         this.queue =
                 new LogQueue(count -> err.println("balsa: dropped " + count + " messages that were not read in time"));
@@ -30,7 +30,7 @@ final class Messages implements AutoCloseable {
         });
     }
 
-    static String textOf(LogRecord entry) {
+    public static String textOf(LogRecord entry) {
         return entry.getMessage() + (entry.getThrown() == null ? "" : ": " + entry.getThrown());
     }
 
@@ -41,7 +41,7 @@ final class Messages implements AutoCloseable {
         queue.release();
     }
 
-    void print(@Nullable String message) {
+    public void print(@Nullable String message) {
         queue.addAndWait(line(message), WAIT_MILLIS);
     }
 
