@@ -13,6 +13,7 @@ import io.balsa.cli.auth.TokenCommand;
 import io.balsa.cli.auth.UserCommand;
 import io.balsa.cli.bench.BenchCommand;
 import io.balsa.cli.cert.CertCommand;
+import io.balsa.cli.files.push.PushCommand;
 import io.balsa.cli.history.DiffCommand;
 import io.balsa.cli.history.HistoryCommand;
 import io.balsa.cli.history.RollbackCommand;
@@ -71,6 +72,7 @@ final class Commands {
                         entry("step-down", StepDownCommand.class),
                         entry("locks", LocksCommand.class),
                         entry("lease", LeaseCommand.class)));
+        group("Configuration files", List.of(entry("push", PushCommand.class)));
         group(
                 "History",
                 List.of(

@@ -1,0 +1,86 @@
+package io.balsa.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.platform.Platform;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for the name of a file: its path below the directory, in UTF-8 and with slashes, whatever the locale. */
+public final class FileNames {
+    /** The link to the current version in a pulled directory. It has the same name in a ConfigMap volume. */
+    public static final String DATA = "..data";
+
+    /** The subdirectory with the versions and the state of a pulled directory. */
+    public static final String STATE = "..balsa";
+
+    private static final int SEGMENT_BYTES_MAX = 255;
+
+    private FileNames() {}
+
+    /** Returns why no file can have this name, or null if one can. */
+    static @Nullable String problem(String name) {
+        for (String segment : name.split("/", -1)) {
+            if (segment.isEmpty()) {
+                return "its path has an empty segment";
+            }
+            if (segment.equals(".") || segment.equals("..") || isReserved(segment)) {
+                return "its path contains '" + segment + "'";
+            }
+            if (segment.getBytes(UTF_8).length > SEGMENT_BYTES_MAX) {
+                return "a segment of its path exceeds " + SEGMENT_BYTES_MAX + " bytes";
+            }
+        }
+        return name.indexOf(0) >= 0 ? "its path contains a NUL byte" : null;
+    }
+
+    public static boolean isReserved(String segment) {
+        return segment.equals(DATA) || segment.equals(STATE);
+    }
+
+    /** Returns the names of the directories that lead to a file, outermost first. */
+    public static List<String> parents(String name) {
+        List<String> parents = new ArrayList<>();
+        for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
+            parents.add(name.substring(0, slash));
+        }
+        return parents;
+    }
+
+    /** Converts a valid name to a relative path. Only a URI passes bytes to a path without the locale's charset. */
+    public static Path toPath(String name) {
+        if (isIndependentOfLocale(name)) {
+            return Path.of(name);
+        }
+        String escaped = HexFormat.of().withPrefix("%").formatHex(name.getBytes(UTF_8));
+        Path absolute = Path.of(URI.create("file:///" + escaped.replace("%2f", "/")));
+        return absolute.subpath(0, absolute.getNameCount());
+    }
+
+    /**
+     * Returns the name of a regular file below {@code root}.
+     *
+     * @throws IOException if the name is not valid UTF-8
+     */
+    public static String of(Path root, Path file) throws IOException {
+        Path relative = root.relativize(file);
+        if (isIndependentOfLocale(relative.toString())) {
+            return relative.toString().replace(File.separatorChar, '/');
+        }
+        String name = file.toUri().getPath().substring(root.toUri().getPath().length());
+        if (!toPath(name).equals(relative)) {
+            throw new IOException("the name of '" + name + "' is not valid UTF-8");
+        }
+        return name;
+    }
+
+    private static boolean isIndependentOfLocale(String name) {
+        return Platform.CURRENT.hasWideNames() || name.chars().allMatch(c -> c < 0x80);
+    }
+}
