@@ -12,7 +12,7 @@ EXIT_NO_JAVA=3
 # Without a locale, as under cron, a JVM can name no file beyond ASCII. Where there is no C.UTF-8 all stays as it is.
 LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
-  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # balsa lock and balsa elect restore it for their command.
+  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # lock, elect and pull restore it for their commands.
   { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi
 
@@ -128,8 +128,8 @@ launch_code() {
   esac
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
-    # After an option, the command may be either of the two.
-    [[ $1 != lock && $1 != elect && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
+    # After an option, the command may be any of these.
+    [[ $1 != lock && $1 != elect && $1 != pull && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
   fi
   printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"
 }

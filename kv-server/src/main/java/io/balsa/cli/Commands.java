@@ -13,6 +13,7 @@ import io.balsa.cli.auth.TokenCommand;
 import io.balsa.cli.auth.UserCommand;
 import io.balsa.cli.bench.BenchCommand;
 import io.balsa.cli.cert.CertCommand;
+import io.balsa.cli.files.pull.PullCommand;
 import io.balsa.cli.files.push.PushCommand;
 import io.balsa.cli.history.DiffCommand;
 import io.balsa.cli.history.HistoryCommand;
@@ -72,7 +73,7 @@ final class Commands {
                         entry("step-down", StepDownCommand.class),
                         entry("locks", LocksCommand.class),
                         entry("lease", LeaseCommand.class)));
-        group("Configuration files", List.of(entry("push", PushCommand.class)));
+        group("Configuration files", List.of(entry("push", PushCommand.class), entry("pull", PullCommand.class)));
         group(
                 "History",
                 List.of(

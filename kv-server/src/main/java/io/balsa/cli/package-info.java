@@ -13,6 +13,7 @@
  *   <li>4: not applied: the request was rejected or denied, or no server was available
  *   <li>5: unknown outcome: the write may have been applied, or may still be
  *   <li>6: the command succeeded, but its output could not be written
+ *   <li>7: the reload command of {@code pull} failed
  * </ul>
  *
  * <p>{@code lock} and {@code elect} return the exit code of the command that they run, and use 123 to 127 for their own

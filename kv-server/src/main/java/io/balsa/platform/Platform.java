@@ -52,6 +52,11 @@ public enum Platform {
         return this == LINUX;
     }
 
+    /** Returns whether any user can create a symbolic link to a directory, and replace it atomically. */
+    public boolean switchesLinks() {
+        return this != WINDOWS;
+    }
+
     public boolean hasProcessGroups() {
         return this == LINUX || this == MACOS;
     }

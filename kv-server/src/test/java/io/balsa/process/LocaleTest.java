@@ -59,6 +59,25 @@ final class LocaleTest {
         }
     }
 
+    @Test
+    void pushAndPullKeepNonAsciiFileNames() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.start("locale-files", 1, "lan")) {
+            String to = " --timeout 2m --endpoints " + cluster.server("n1").http() + "; ";
+            String push = "balsa push $name --yes --prefix $year" + to;
+            String pull = "balsa pull $year --prefix $year" + to;
+            ServerProcess.Run run =
+                    shell("set -e; mkdir -p $name/$year; echo 1 >\"$name/$year/a $name\"; " + push + pull
+                            + "echo 2 >$name/$name; " + push + pull + "rm $name/$name; "
+                            + push.replace("--yes", "--yes --prune") + pull + pull
+                            + "diff -r -x '..*' $name $year; ls $year/..balsa");
+            assertThat(run.exit()).as(run.output()).isZero();
+            assertThat(run.output())
+                    .contains("create год/год/a имя\n", "up to date")
+                    .endsWith(")\n2\n3\nlock\n");
+            assertThat(shell("touch $name/$latin; " + push).output()).contains("is not valid UTF-8");
+        }
+    }
+
     /** It was another directory, of question marks. */
     @Test
     void serverRejectsADataDirectoryPathThatTheLocaleCannotEncode() throws Exception {

@@ -16,6 +16,8 @@ public final class ExitCodes {
     public static final int UNKNOWN = 5;
     /** The command succeeded, and any write was applied, but its output could not be written. */
     public static final int OUTPUT_LOST = 6;
+    /** {@code pull} has switched to the new files, but its reload command failed. */
+    public static final int RELOAD_FAILED = 7;
 
     // For commands that run another command. These codes are high, to stay clear of that command's own.
     public static final int LOST = 123;

@@ -1,0 +1,36 @@
+package io.balsa.cli.files.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.client.KeyValue;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The entries of a prefix at one revision, by file name. */
+record FileSet(long revision, SortedMap<String, KeyValue> files) {
+    private static final int ID_BYTES = 8;
+
+    /** Returns whether both sets result from the same writes. The revision also advances with unrelated keys. */
+    boolean isSameAs(@Nullable FileSet other) {
+        return other != null && files.equals(other.files);
+    }
+
+    /** Returns an ID of these writes, on which all hosts and releases must agree. */
+    String id() {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        for (KeyValue file : files.values()) {
+            digest.update(file.key().bytes());
+            digest.update(("\0" + file.modRevision() + "\0" + file.value().remaining() + "\0").getBytes(UTF_8));
+            digest.update(file.value());
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, ID_BYTES);
+    }
+}

@@ -1,0 +1,118 @@
+package io.balsa.cli.files.pull;
+
+import io.balsa.cli.files.FilePrefix;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
+import io.balsa.client.Changes;
+import io.balsa.client.KeyValue;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.WatchListener;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Provides the files of a prefix from the client's cache, which it opens again after a denial or an excess of the limit. */
+final class PrefixSource {
+    private final BalsaClient client;
+    private final FilePrefix prefix;
+    private final Runnable wake;
+    private final Consumer<String> report;
+
+    private @Nullable Subscription subscription;
+
+    /** Creates a source that runs {@code wake} after each change, until the client is closed. */
+    PrefixSource(BalsaClient client, FilePrefix prefix, Runnable wake, Consumer<String> report) {
+        this.client = client;
+        this.prefix = prefix;
+        this.wake = wake;
+        this.report = report;
+    }
+
+    /**
+     * Returns the newest known files. There are none only if their deletion was observed, because an empty prefix can
+     * also mean a new cluster or a typo.
+     */
+    FileSet latest() throws IOException {
+        CachedPrefix cache = open().cache;
+        long revision;
+        Collection<KeyValue> entries;
+        boolean wasEmptied;
+        do {
+            revision = cache.revision();
+            entries = cache.snapshot().values();
+            wasEmptied = cache.wasEmptied();
+        } while (revision != cache.revision());
+        if (revision < 0) {
+            throw new IOException("the cluster was replaced, and its keys are still being read");
+        }
+        if (entries.isEmpty() && !wasEmptied) {
+            throw new PullException(
+                    ExitCodes.NOT_FOUND, "there are no keys under '" + prefix.text() + "'; no file was changed");
+        }
+        prefix.newLimit().addAll(entries);
+        return new FileSet(revision, prefix.byName(entries));
+    }
+
+    /** Ensures that {@link #latest} includes all completed writes, even if the watch lags. */
+    void catchUp() throws IOException {
+        List<KeyValue> stored = prefix.list(client);
+        Subscription current = open();
+        if (!stored.equals(List.copyOf(current.cache.snapshot().values()))) {
+            if (stored.isEmpty()) { // A new cache would not observe the deletion.
+                throw new IOException("the watch has not yet delivered the latest change");
+            }
+            current.stop();
+        }
+    }
+
+    private Subscription open() throws IOException {
+        if (subscription == null || subscription.isStopped) {
+            var unused = prefix.list(client); // Enforces the limit, which the cache lacks.
+            Subscription opened = new Subscription(client.cached(prefix.text()));
+            opened.cache.onChange(opened);
+            subscription = opened;
+        }
+        return subscription;
+    }
+
+    private final class Subscription implements WatchListener {
+        final CachedPrefix cache;
+        volatile boolean isStopped;
+
+        Subscription(CachedPrefix cache) {
+            this.cache = cache;
+        }
+
+        @Override
+        public void changed(Changes changes) {
+            if (changes.revision() == 0 && changes.changes().get(0).now().isPresent()) {
+                return; // The initial entries, which the caller of open() reads anyway.
+            }
+            try {
+                prefix.newLimit().addAll(cache.snapshot().values());
+            } catch (IOException tooLarge) {
+                stop(); // Opening the cache again reports it.
+            }
+            wake.run();
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            report.accept("the watch is disconnected, retrying: " + reason);
+        }
+
+        @Override
+        public void refused(NotAppliedException reason) {
+            stop();
+            wake.run();
+        }
+
+        void stop() {
+            isStopped = true;
+            cache.close();
+        }
+    }
+}

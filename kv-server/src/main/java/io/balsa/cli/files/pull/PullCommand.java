@@ -1,0 +1,197 @@
+package io.balsa.cli.files.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.cli.files.FileErrors;
+import io.balsa.cli.files.FilePrefix;
+import io.balsa.cli.files.SizeLimit;
+import io.balsa.cli.plan.Values;
+import io.balsa.cli.supervisor.Messages;
+import io.balsa.cli.supervisor.OverwriteExit;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Interruption;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RawArguments;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.ClientBuilder;
+import io.balsa.client.Consistency;
+import io.balsa.platform.Platform;
+import io.balsa.platform.ProgramFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa pull}. */
+@Command(
+        name = "pull",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Write the keys of one revision to a directory as files, and switch to them atomically.",
+            "The key PREFIX/a/b.conf becomes the file a/b.conf, with mode 0640. Files that this command did not create"
+                    + " are never changed. A prefix is limited to " + SizeLimit.TEXT + ". The check and the reload get"
+                    + " the variables BALSA_DIR and BALSA_REVISION, and write to standard error."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa pull /etc/app --prefix config/app",
+            "  balsa pull /etc/app --prefix config/app --watch --lock app --reload ./reload",
+            "",
+            "Exit codes: 1 no keys, 3 the check failed or the change is held back, 4 another failure, 7 the reload failed."
+        })
+public final class PullCommand implements Callable<Integer> {
+    private static final long RETRY_SECONDS_MAX = 30;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "DIR", description = "Directory for the files of this prefix. It is created if necessary.")
+    private String directory = "";
+
+    @Option(
+            names = "--prefix",
+            required = true,
+            paramLabel = "PREFIX",
+            converter = FilePrefix.Converter.class,
+            description = "Prefix of the keys. A trailing slash is optional.")
+    private @Nullable FilePrefix prefix;
+
+    @Option(names = "--watch", description = "Follow changes until interrupted, and retry after failures.")
+    private boolean watch;
+
+    @Option(
+            names = "--lock",
+            paramLabel = "NAME",
+            description = "Switch and reload one host at a time. A change whose reload fails does not reach further"
+                    + " hosts. A host without files does not wait.")
+    private @Nullable String lock;
+
+    @Mixin
+    private final Hooks hooks = new Hooks();
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    private final Semaphore events = new Semaphore(0);
+
+    @Override
+    public Integer call() throws InterruptedException {
+        validate();
+        // A child process receives the path in the locale's encoding.
+        Path path = hooks.isEmpty() ? RawArguments.file(directory) : new RawArguments.Directory().convert(directory);
+        ClientBuilder builder = options.builder()
+                .consistency(Consistency.LINEARIZABLE)
+                .followReplacement(watch)
+                .releaseLocksOnClose(false);
+        try (Messages messages = new Messages(line().getErr());
+                OverwriteExit overwriteExit = new OverwriteExit()) {
+            overwriteExit.start(new ProgramFiles(), messages, hooks::isRunning);
+            try (BalsaClient client = builder.build();
+                    TargetDirectory target = TargetDirectory.open(path);
+                    Puller puller = puller(client, target, messages)) {
+                return run(puller, messages);
+            } catch (IOException failure) {
+                messages.print(FileErrors.describe(failure));
+                return failure instanceof PullException known ? known.exitCode : ExitCodes.NOT_APPLIED;
+            }
+        }
+    }
+
+    private void validate() {
+        if (!Platform.CURRENT.switchesLinks()) {
+            throw new IllegalArgumentException(
+                    "pull does not work on Windows, because it needs symbolic links; use WSL 2");
+        }
+        if (directory.isEmpty()) {
+            throw new IllegalArgumentException("DIR must not be empty; use . for the current directory");
+        }
+        if (lock != null && (lock.isEmpty() || lock.getBytes(UTF_8).length > RolloutLock.NAME_BYTES_MAX)) {
+            throw new IllegalArgumentException("--lock needs a name of 1 to " + RolloutLock.NAME_BYTES_MAX + " bytes");
+        }
+        hooks.validate();
+    }
+
+    private Puller puller(BalsaClient client, TargetDirectory target, Messages messages) {
+        PrefixSource source =
+                new PrefixSource(client, Objects.requireNonNull(prefix), events::release, messages::print);
+        RolloutLock rollout = lock == null
+                ? null
+                : new RolloutLock(client, lock, hostName() + ":" + target.root(), events::release, messages::print);
+        return new Puller(source, target, hooks, rollout);
+    }
+
+    private static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException unresolved) {
+            return String.valueOf(unresolved.getMessage()).split(":", 2)[0]; // The message starts with the name.
+        }
+    }
+
+    /** Takes a step after each event. A signal lets the current step finish, so that it interrupts no reload. */
+    private int run(Puller puller, Messages messages) throws IOException, InterruptedException {
+        Interruption interruption = Interruption.listen(events::release);
+        boolean isUpToDate = false;
+        long retrySeconds = 1;
+        while (!interruption.isInterrupted()) {
+            try {
+                Puller.Result result = puller.step();
+                if (result != null) {
+                    if (result.changed() || !isUpToDate) {
+                        print(result);
+                    }
+                    if (!watch) {
+                        return ExitCodes.OK;
+                    }
+                    retrySeconds = 1;
+                }
+                isUpToDate = result != null;
+                events.acquire();
+            } catch (IOException | BalsaException failure) {
+                if (!watch) {
+                    throw failure;
+                }
+                messages.print(FileErrors.describe(failure));
+                isUpToDate = false;
+                var unused = events.tryAcquire(retrySeconds, TimeUnit.SECONDS);
+                retrySeconds = Math.min(2 * retrySeconds, RETRY_SECONDS_MAX);
+            }
+            events.drainPermits();
+        }
+        return interruption.exitCode(ExitCodes.OK);
+    }
+
+    private void print(Puller.Result result) throws IOException {
+        long revision = result.files().revision();
+        int count = result.files().files().size();
+        if (options.json()) {
+            Json.line(line().getOut(), json -> {
+                json.writeNumberField("revision", revision);
+                json.writeNumberField("files", count);
+                json.writeBooleanField("changed", result.changed());
+            });
+        } else {
+            line().getOut()
+                    .println((result.changed() ? "switched to" : "up to date at") + " revision " + revision + " ("
+                            + Values.count(count, "file") + ")");
+        }
+    }
+
+    private CommandLine line() {
+        return Objects.requireNonNull(spec).commandLine();
+    }
+}

@@ -1,0 +1,176 @@
+package io.balsa.cli.files.pull;
+
+import static io.balsa.cli.files.FilesServer.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.Balsa;
+import io.balsa.cli.files.FilesServer;
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Right;
+import io.balsa.client.Role;
+import io.balsa.launch.RestoreCommand;
+import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Signals;
+import io.balsa.testkit.SmallDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each fault leaves the last good files in place, and the pull resumes afterwards. */
+@Tag("slow")
+final class PullFaultsTest {
+    @TempDir
+    Path directory;
+
+    private FilesServer server;
+    private Path host;
+
+    @BeforeEach
+    void start() throws Exception {
+        server = new FilesServer(directory);
+        host = directory.resolve("host");
+        server.put("p/a", "1");
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private void awaitContent(String content) {
+        eventually(() -> assertThat(host.resolve("a")).hasContent(content));
+    }
+
+    @Test
+    void outageEmptyClusterAndRestore() throws Exception {
+        LocalNode node = server.node;
+        String backup = directory.resolve("backup").toString();
+        node.balsa("backup", backup);
+        node.stop();
+        server.start("pull", host, "--timeout", "200ms").exits(4);
+        Run run = server.start("pull", host, "--watch", "--lock", "web", "--reload", "true", "--timeout", "2s")
+                .prints("balsa: ");
+        node.start(LocalNode.SOLE_VOTER);
+        server.put("p/a", "2");
+        run.prints("switched to revision 2");
+
+        node.kill();
+        run.prints("disconnected");
+        node.start(LocalNode.SOLE_VOTER, "--data-dir=" + directory.resolve("empty"));
+        run.prints("there are no keys");
+        assertThat(host.resolve("a")).hasContent("2");
+        node.balsa("put", "p/b", "1");
+        node.balsa("put", "p/a", "same revision");
+        awaitContent("same revision");
+
+        node.stop();
+        String restored = "--data-dir=" + directory.resolve("restored");
+        assertThat(LocalNode.run(Balsa.forSingleCommand(new RestoreCommand()), backup, restored, "--raft=" + node.raft)
+                        .exit())
+                .isZero();
+        node.start(LocalNode.SOLE_VOTER, restored);
+        awaitContent("1");
+    }
+
+    @Test
+    void deniedPermission() throws Exception {
+        String secret = server.client.access().enable().orElseThrow().secret();
+        try (BalsaClient operator = server.node.client().token(secret).build()) {
+            Role reader = Role.named("web").with("p/", Right.READ);
+            operator.access().putRole(reader);
+            operator.access().putUser("web", List.of("web"));
+            Path token = Files.writeString(
+                    directory.resolve("token"),
+                    operator.access().newToken("web").secret());
+            Run run = server.start(
+                            "pull", host, "--watch", "--lock", "web", "--reload", "true", "--token-file=" + token)
+                    .prints("balsa: ");
+            awaitContent("1");
+            operator.access().putRole(reader.with("web", Right.LOCK));
+            operator.put("p/a", "2");
+            awaitContent("2");
+
+            operator.access().putRole(Role.named("web").with("web", Right.LOCK));
+            long revision = operator.put("p/a", "3").modRevision();
+            run.prints("p/");
+            assertThat(host.resolve("a")).hasContent("2");
+            operator.access().putRole(reader.with("web", Right.LOCK));
+            run.prints("switched to revision " + revision);
+            eventually(() -> assertThat(operator.locks("")).isEmpty());
+        }
+    }
+
+    @Test
+    void fullDisk() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(host, 1)) {
+            Run run = server.start("pull", host, "--watch").prints("switched");
+            server.put("p/a", "2", "p/large", "x".repeat(1 << 20));
+            run.prints("cannot write");
+            assertThat(host.resolve("a")).hasContent("1");
+            disk.leaveFree(2);
+            awaitContent("2");
+            run.stop();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 0", "32, 1048576"})
+    void prefixAboveTheLimit(int files, int bytes) {
+        server.put("p/a/conflict", ""); // Keeps the intermediate states off the disk.
+        Run run = server.start("pull", host, "--watch").prints("cannot be a file");
+        for (int first = 0; first < files; first += 16) {
+            IntStream.range(first, first + 16)
+                    .mapToObj(i -> server.client.putAsync("p/many/" + i, new byte[bytes]))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        run.prints("the limit is 10000 files and 32 MiB");
+        assertThat(server.start("pull", directory.resolve("other")).exits(4).err())
+                .contains("too large");
+        server.client.deletePrefix("p/many/");
+        server.client.delete("p/a/conflict");
+        awaitContent("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void signalDuringAReload(boolean isKill) throws Exception {
+        Path other = directory.resolve("other");
+        server.start("pull", host).exits(0);
+        server.start("pull", other).exits(0);
+        server.put("p/a", "2");
+        List<String> command = new ArrayList<>(ServerProcess.java());
+        command.addAll(List.of(
+                "pull", host.toString(), "--prefix=p", "--watch", "--lock=web", "--endpoints=" + server.node.url));
+        command.add("--reload=cd $BALSA_DIR; touch running; while [ -e running ]; do sleep 0.1; done");
+        Process pull = new ProcessBuilder(command).start();
+        try {
+            eventually(() -> assertThat(host.resolve("running")).exists());
+            assertThat(server.start("pull", host).exits(4).err()).contains("another 'balsa pull'");
+            assertThat(Signals.send(isKill ? "KILL" : "TERM", pull.pid())).isTrue();
+            Files.delete(host.resolve("running"));
+            assertThat(pull.waitFor()).isEqualTo(isKill ? 137 : 143);
+        } finally {
+            pull.destroyForcibly();
+        }
+        server.start("pull", other, "--lock=web").exits(isKill ? 3 : 0);
+        assertThat(server.start("pull", host, "--lock=web", "--reload=true")
+                        .exits(0)
+                        .out())
+                .startsWith(isKill ? "switched" : "up to date");
+        server.start("pull", other, "--lock=web").exits(0);
+    }
+}

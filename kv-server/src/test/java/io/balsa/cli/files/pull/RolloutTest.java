@@ -1,0 +1,144 @@
+package io.balsa.cli.files.pull;
+
+import static io.balsa.cli.files.FilesServer.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.files.FilePrefix;
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.files.SharedServer;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Held;
+import io.balsa.testkit.LocalNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Several hosts that pull with {@code --lock}. */
+@Tag("extended")
+final class RolloutTest extends SharedServer {
+    /** Logs the host and its value, and fails for a bad value or if two hosts overlap. */
+    private static final String RELOAD = "cd $BALSA_DIR && mkdir ../busy && echo ${PWD##*/} $(cat a) >>../log"
+            + " && sleep 0.05 && rmdir ../busy && ! grep -q bad a";
+
+    @BeforeEach
+    void install() {
+        server.put("p/a", "good");
+        for (String host : List.of("first", "second")) {
+            server.start("pull", directory.resolve(host)).exits(0);
+        }
+    }
+
+    private Run pull(String host, String... options) {
+        return server.start(
+                "pull",
+                directory.resolve(host),
+                Stream.concat(Stream.of("--lock", "web", "--reload", RELOAD), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private Run failOnFirstHost() {
+        server.put("p/a", "bad");
+        return pull("first", "--watch").prints("failed: exit code 1");
+    }
+
+    private void assertReloads(String... lines) throws IOException {
+        eventually(() -> assertThat(server.client.locks("")).isEmpty());
+        assertThat(Files.readAllLines(directory.resolve("log"))).containsExactlyInAnyOrder(lines);
+    }
+
+    @Test
+    void hostsReloadOneAtATime() throws IOException {
+        List<Run> hosts = List.of(pull("first", "--watch"), pull("second", "--watch"));
+        hosts.forEach(host -> host.prints("up to date"));
+        server.put("p/a", "next");
+        hosts.forEach(host -> host.prints("switched"));
+        assertReloads("first next", "second next");
+    }
+
+    @Test
+    void badChangesStopAtTheFirstHostUntilARollback() throws IOException {
+        Run first = failOnFirstHost();
+        long fence = server.client.lock("web").holder().orElseThrow().fence();
+        Run second = pull("second", "--watch").prints("waiting for the lock web");
+        first.prints("reload of revision " + server.put("p/a", "bad again") + " failed");
+        assertThat(server.client.lock("web").holder().orElseThrow().fence()).isEqualTo(fence);
+        server.put("p/a", "good");
+        first.prints("switched");
+        second.prints("up to date");
+        assertReloads("first bad", "first bad again", "first good");
+    }
+
+    @Test
+    void badChangeStaysHeldBackWhileTheFirstHostRestarts() throws IOException {
+        failOnFirstHost().stop();
+        assertThat(pull("second").exits(3).err()).contains("held back", "first");
+        pull("first").exits(7);
+        pull("second").exits(3);
+        server.put("p/a", "fixed");
+        pull("second").exits(0); // The absent host does not block the fix.
+        pull("first").exits(0);
+        assertReloads("first bad", "first bad", "second fixed", "first fixed");
+    }
+
+    @Test
+    void operatorCanOverrideATrial() {
+        failOnFirstHost().stop();
+        long trial = server.client.locks("web/").get(0).fence();
+        assertThat(pull("second").exits(3).err()).contains("'balsa lease revoke " + trial + "'");
+        server.node.balsa("lease", "revoke", String.valueOf(trial));
+        pull("second").exits(7);
+    }
+
+    @Test
+    void hostWithoutFilesDoesNotWait() {
+        try (Held held = server.client.lock("web").acquire(LocalNode.WAIT_MAX)) {
+            pull("new").exits(0);
+            assertThat(held.isAlive()).isTrue();
+        }
+        assertThat(directory.resolve("new/a")).hasContent("good");
+    }
+
+    @Test
+    void badChangeStaysHeldBackAfterTheLockIsLost() throws IOException {
+        Run first = failOnFirstHost();
+        Run second = pull("second", "--watch").prints("waiting");
+        server.client.endLease(server.client.lock("web").holder().orElseThrow().fence());
+        second.prints("held back");
+        first.prints("lost the lock");
+        eventually(() -> assertThat(
+                        server.client.lock("web").holder().orElseThrow().value())
+                .endsWith("first"));
+        server.put("p/a", "fixed");
+        second.prints("switched");
+        assertReloads("first bad", "first fixed", "second fixed");
+    }
+
+    @Test
+    void hostWithALaggingWatchSkipsAReplacedChange() throws Exception {
+        server.put("p/a", "bad");
+        Semaphore lockEvents = new Semaphore(0);
+        try (StalledWatchProxy proxy = new StalledWatchProxy(server.node.url);
+                BalsaClient lagging = server.node
+                        .client()
+                        .endpoints(proxy.url())
+                        .discovery(false)
+                        .build();
+                TargetDirectory target = TargetDirectory.open(directory.resolve("second"));
+                Puller puller = new Puller(
+                        new PrefixSource(lagging, new FilePrefix("p/"), () -> {}, message -> {}),
+                        target,
+                        new Hooks(),
+                        new RolloutLock(server.client, "web", "second", lockEvents::release, message -> {}))) {
+            assertThat(puller.step()).isNull();
+            server.put("p/a", "fixed");
+            lockEvents.acquire();
+            assertThat(puller.step()).isNotNull();
+        }
+        assertThat(directory.resolve("second/a")).hasContent("fixed");
+    }
+}
