@@ -89,7 +89,7 @@ final class PullFaultsTest {
     void deniedPermission() throws Exception {
         String secret = server.client.access().enable().orElseThrow().secret();
         try (BalsaClient operator = server.node.client().token(secret).build()) {
-            Role reader = Role.named("web").with("p/", Right.READ);
+            Role reader = Role.named("web").with("p/", Right.READ, Right.WATCH);
             operator.access().putRole(reader);
             operator.access().putUser("web", List.of("web"));
             Path token = Files.writeString(
@@ -105,7 +105,7 @@ final class PullFaultsTest {
 
             operator.access().putRole(Role.named("web").with("web", Right.LOCK));
             long revision = operator.put("p/a", "3").modRevision();
-            run.prints("p/");
+            run.prints("list: failed: 403");
             assertThat(host.resolve("a")).hasContent("2");
             operator.access().putRole(reader.with("web", Right.LOCK));
             run.prints("switched to revision " + revision);
