@@ -154,7 +154,7 @@ final class PullCommandTest extends SharedServer {
             server.put("p/a", value);
             pull().exits(0);
         }
-        assertThat(foreign.getParent().toFile().list()).containsExactly("a.orig");
+        assertThat(foreign.resolveSibling(".").toFile().list()).containsExactly("a.orig");
     }
 
     @Test

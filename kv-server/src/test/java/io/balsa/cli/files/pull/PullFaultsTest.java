@@ -65,7 +65,7 @@ final class PullFaultsTest {
                 .prints("balsa: ");
         node.start(LocalNode.SOLE_VOTER);
         server.put("p/a", "2");
-        run.prints("switched to revision 2");
+        awaitContent("2");
 
         node.kill();
         run.prints("disconnected");
@@ -104,11 +104,11 @@ final class PullFaultsTest {
             awaitContent("2");
 
             operator.access().putRole(Role.named("web").with("web", Right.LOCK));
-            long revision = operator.put("p/a", "3").modRevision();
+            operator.put("p/a", "3");
             run.prints("list: failed: 403");
             assertThat(host.resolve("a")).hasContent("2");
             operator.access().putRole(reader.with("web", Right.LOCK));
-            run.prints("switched to revision " + revision);
+            awaitContent("3");
             eventually(() -> assertThat(operator.locks("")).isEmpty());
         }
     }

@@ -65,7 +65,8 @@ final class RolloutTest extends SharedServer {
         Run first = failOnFirstHost();
         long fence = server.client.lock("web").holder().orElseThrow().fence();
         Run second = pull("second", "--watch").prints("waiting for the lock web");
-        first.prints("reload of revision " + server.put("p/a", "bad again") + " failed");
+        server.put("p/a", "bad again");
+        eventually(() -> assertThat(first.err()).containsSubsequence("exit code 1", "exit code 1"));
         assertThat(server.client.lock("web").holder().orElseThrow().fence()).isEqualTo(fence);
         server.put("p/a", "good");
         first.prints("switched");
