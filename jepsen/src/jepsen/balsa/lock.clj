@@ -145,7 +145,8 @@
         refused (count (filter #{:fence_lost} (mapcat :writes holds)))
         queried (count (looks-while-held holds looks))]
     (checker/verdict (and (pos? refused) (pos? queried))
-                     {:held (count holds), :late-writes-refused refused, :queries-while-held queried, :step-downs (count moves)}
+                     {:held (count holds), :late-writes-refused refused, :queries-while-held queried
+                      :step-downs (count moves)}
                      (apply merge-with concat {:renewed-after-step-down (filter :renewed moves)} judged))))
 
 (defn- generator
