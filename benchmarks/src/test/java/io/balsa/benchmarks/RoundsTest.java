@@ -77,7 +77,9 @@ final class RoundsTest {
         public List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException {
             HttpServer created = HttpServer.create(self.client(), 0);
             created.createContext("/", exchange -> {
-                if (exchange.getRequestURI().getPath().startsWith("/v1/kv")) {
+                String target = exchange.getRequestURI().toString();
+                // This server has no valid status, so the client probes the path of its first write with a GET.
+                if (target.startsWith("/v1/kv") && !target.contains("?probe")) {
                     firstNanos.putIfAbsent(exchange.getRequestMethod(), System.nanoTime());
                 }
                 exchange.getRequestBody().readAllBytes();
