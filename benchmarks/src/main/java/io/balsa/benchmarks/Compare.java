@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
         description = "Runs the same workloads against local Balsa, etcd and ZooKeeper clusters.")
 public final class Compare implements Callable<Integer> {
     private static final int EXIT_FAILURE = 1;
+    private static final String WATCH = "watch";
 
     @Option(
             names = "--systems",
@@ -159,6 +160,13 @@ public final class Compare implements Callable<Integer> {
             names = "--beside-writes",
             description = "Time gets and puts while other clients write. Requires --flush-delay-ms.")
     private boolean besideWrites;
+
+    @Option(
+            names = "--watchers",
+            split = ",",
+            defaultValue = "1,1000",
+            description = "Numbers of watchers in the workload watch.")
+    private List<Integer> watchers = List.of();
 
     @Option(names = "--minutes-max", defaultValue = "180", description = "Time limit after which no new run starts.")
     private int minutesMax;
@@ -295,6 +303,8 @@ public final class Compare implements Callable<Integer> {
             if (Lifecycles.BURSTS.containsKey(workload)) {
                 new Lifecycles(settings, Duration.ofSeconds(lightSeconds), results, console)
                         .run(workload, () -> report.write(out));
+            } else if (workload.equals(WATCH)) {
+                guarded(WATCH, () -> new WatchLatencies(settings, results, console).run(watchers));
             }
         }
         if (together && !settings.workloads().isEmpty()) {
@@ -380,7 +390,7 @@ public final class Compare implements Callable<Integer> {
         return new Settings(
                 systems,
                 workloadNames.stream()
-                        .filter(name -> !Lifecycles.BURSTS.containsKey(name))
+                        .filter(name -> !Lifecycles.BURSTS.containsKey(name) && !name.equals(WATCH))
                         .map(Workload::named)
                         .toList(),
                 clients,

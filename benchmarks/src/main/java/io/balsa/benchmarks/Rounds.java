@@ -208,7 +208,8 @@ final class Rounds {
             Route route = workload.servedByAny()
                     ? Route.toAll(cluster.addresses())
                     : Route.toLeader(cluster.addresses(), cluster.awaitLeader());
-            try (Driver driver = system.open(route, clients, new Values(valueBytes))) {
+            Driver opened = system.open(route, clients, new Values(valueBytes));
+            try (Driver driver = workload.usesThreads() ? new ThreadedDriver(opened, clients) : opened) {
                 if (!workload.kinds().stream().allMatch(driver::supports)) {
                     results.note(system.name() + " does not support the workload " + workload.name());
                     return false;

@@ -37,7 +37,9 @@ record Settings(
     }
 
     List<Integer> clientsFor(Workload workload) {
-        List<Integer> counts = workload.name().equals("put") || everyCount ? clients : List.of(mostClients());
+        List<Integer> counts = workload.name().equals("put") || workload.usesThreads() || everyCount
+                ? clients
+                : List.of(mostClients());
         return counts.stream().map(workload::clientsOf).distinct().toList();
     }
 

@@ -135,6 +135,11 @@ public final class BalsaServers implements ServerKind {
     }
 
     @Override
+    public double watches(Address member) {
+        return ServerMetrics.scrape(member).value("balsa_watches");
+    }
+
+    @Override
     public boolean isLeader(Address member) {
         return LEADS.matcher(Http.get(member.clientUrl() + "/v1/status")).find();
     }

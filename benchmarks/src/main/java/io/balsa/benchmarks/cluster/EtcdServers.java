@@ -77,6 +77,11 @@ public final class EtcdServers implements ServerKind {
     }
 
     @Override
+    public double watches(Address member) {
+        return ServerMetrics.scrape(member).value("etcd_debugging_mvcc_watcher_total");
+    }
+
+    @Override
     public boolean isLeader(Address member) {
         String status = Http.post(member.clientUrl() + STATUS, "{}");
         Matcher leader = LEADER.matcher(status);

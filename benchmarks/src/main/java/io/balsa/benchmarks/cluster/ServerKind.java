@@ -47,6 +47,11 @@ public interface ServerKind {
     /** Returns whether this member reports that it is the leader, or false if it does not respond quickly. */
     boolean isLeader(Address member);
 
+    /** Returns the number of open watches that a server reports, or NaN if it reports none. */
+    default double watches(Address member) {
+        return Double.NaN;
+    }
+
     /** Returns whether the system supports leadership transfer. */
     default boolean canTransfer() {
         return false;

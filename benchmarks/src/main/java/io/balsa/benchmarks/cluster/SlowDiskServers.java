@@ -39,6 +39,11 @@ public record SlowDiskServers(ServerKind servers, Duration delay) implements Ser
     }
 
     @Override
+    public double watches(Address member) {
+        return servers.watches(member);
+    }
+
+    @Override
     public boolean isLeader(Address member) {
         return servers.isLeader(member);
     }

@@ -85,7 +85,7 @@ public final class ZooKeeperServers implements ServerKind {
         config.append("dataDir=").append(data).append('\n');
         config.append("clientPort=").append(self.clientPort()).append('\n');
         config.append("clientPortAddress=").append(Address.HOST).append('\n');
-        config.append("admin.enableServer=false\n4lw.commands.whitelist=srvr\nmaxClientCnxns=0\n");
+        config.append("admin.enableServer=false\n4lw.commands.whitelist=srvr,mntr\nmaxClientCnxns=0\n");
         for (Address peer : all) {
             config.append("server.").append(peer.number()).append('=').append(Address.HOST);
             config.append(':')
@@ -116,15 +116,20 @@ public final class ZooKeeperServers implements ServerKind {
             """;
 
     @Override
-    public boolean isLeader(Address member) {
-        return queryStatus(member).contains("Mode: leader");
+    public double watches(Address member) {
+        return new ServerMetrics(query(member, "mntr")).value("zk_watch_count");
     }
 
-    private static String queryStatus(Address member) {
+    @Override
+    public boolean isLeader(Address member) {
+        return query(member, "srvr").contains("Mode: leader");
+    }
+
+    private static String query(Address member, String command) {
         try (Socket socket = new Socket()) {
             socket.connect(member.client(), QUERY_TIMEOUT_MILLIS);
             socket.setSoTimeout(QUERY_TIMEOUT_MILLIS);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(command.getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException e) {
@@ -136,7 +141,7 @@ public final class ZooKeeperServers implements ServerKind {
     /** Tries a write, but only once the server is serving, so that the client's reconnect delays are not measured. */
     @Override
     public boolean write(Address member) {
-        if (!queryStatus(member).contains("Mode: ")) {
+        if (!query(member, "srvr").contains("Mode: ")) {
             return false;
         }
         try {

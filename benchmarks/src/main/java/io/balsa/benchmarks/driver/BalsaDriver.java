@@ -6,6 +6,7 @@ import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.cli.load.Completion;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.Consistency;
@@ -57,6 +58,20 @@ final class BalsaDriver implements Driver, Reader {
                         completion);
             case CAS -> compareAndSet(completion);
             case TXN -> transact(key(key), key(Keys.neighbour(key)), completion);
+        }
+    }
+
+    @Override
+    public void call(int clientNumber, Kind kind, long key, Completion completion) {
+        if (kind != Kind.PUT) {
+            start(clientNumber, kind, key, completion);
+            return;
+        }
+        try {
+            client.put(key(key), values.next());
+            completion.done();
+        } catch (BalsaException failure) {
+            completion.failed(Outcomes.reason(failure));
         }
     }
 

@@ -22,6 +22,11 @@ public interface Driver extends AutoCloseable {
      */
     void start(int client, Kind kind, long key, Completion completion);
 
+    /** Like {@link #start}, but may block, so that it can use a library's blocking calls where they behave differently. */
+    default void call(int client, Kind kind, long key, Completion completion) {
+        start(client, kind, key, completion);
+    }
+
     @Override
     void close();
 }

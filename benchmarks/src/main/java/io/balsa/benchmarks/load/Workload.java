@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  * @param name the name on the command line and in the tables
  * @param kinds the kinds of operation, each chosen with equal probability
  * @param valueBytes the value size, or 0 to use the size configured for the run
+ * @param usesThreads whether each client is a thread with blocking calls, instead of a chain of callbacks
  */
-public record Workload(String name, List<Kind> kinds, int valueBytes) {
+public record Workload(String name, List<Kind> kinds, int valueBytes, boolean usesThreads) {
     private static final int KIB = 1024;
     private static final int UPDATES_PER_LIST = 5_000;
     /** Each page of a list takes megabytes, so hundreds of concurrent lists would only measure overload. */
@@ -21,6 +22,7 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
 
     public static final List<Workload> ALL = List.of(
             new Workload("put", List.of(Kind.PUT), 0),
+            new Workload("put-threads", List.of(Kind.PUT), 0, true),
             new Workload("get", List.of(Kind.GET), 0),
             new Workload("lease-get", List.of(Kind.LEASE_GET), 0),
             new Workload("stale-get", List.of(Kind.STALE_GET), 0),
@@ -41,6 +43,10 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
     private static final long LIVE_BYTES_MAX = 256L * KIB * KIB;
 
     private static final Set<Kind> ANY_SERVER = Set.of(Kind.STALE_GET, Kind.RANGE);
+
+    public Workload(String name, List<Kind> kinds, int valueBytes) {
+        this(name, kinds, valueBytes, false);
+    }
 
     private static List<Kind> updatesAndOneList() {
         return Stream.concat(Collections.nCopies(UPDATES_PER_LIST, Kind.UPDATE).stream(), Stream.of(Kind.LIST))

@@ -82,6 +82,7 @@ public final class Report {
                 "Latency beside writes",
                 Failures.summary(results.besideWrites(), CallLatency::system, CallLatency::failed),
                 besideWrites());
+        section(text, "Watches and handoffs: medians, in milliseconds", WatchLatency.table(results.watches()));
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
         plots.keySet()

@@ -15,6 +15,7 @@ public final class Results {
     private final List<ColdStart> coldStarts = new ArrayList<>();
     private final List<Lifecycle> lifecycles = new ArrayList<>();
     private final List<RoundTripCount> roundTrips = new ArrayList<>();
+    private final List<WatchLatency> watches = new ArrayList<>();
     private final List<CallLatency> besideWrites = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
@@ -37,6 +38,10 @@ public final class Results {
 
     public void add(RoundTripCount count) {
         roundTrips.add(count);
+    }
+
+    public void add(WatchLatency latency) {
+        watches.add(latency);
     }
 
     public void add(CallLatency latency) {
@@ -96,6 +101,10 @@ public final class Results {
 
     public List<RoundTripCount> roundTrips() {
         return List.copyOf(roundTrips);
+    }
+
+    public List<WatchLatency> watches() {
+        return List.copyOf(watches);
     }
 
     public List<CallLatency> besideWrites() {
