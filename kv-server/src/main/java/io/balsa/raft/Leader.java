@@ -25,6 +25,7 @@ final class Leader extends RaftRole {
     private final long firstIndex;
     private int ticksUntilHeartbeat;
     private long unappliedBytes;
+    private long announcedIndex;
     private final MembershipChanges changes;
     private final ReadLease readLease = new ReadLease(raft, this);
     private final LeadershipTransfer transfer = new LeadershipTransfer(raft, this, peers);
@@ -191,6 +192,19 @@ final class Leader extends RaftRole {
         return server.equals(raft.self()) ? 0 : progressOf(server).elapsedTicksSinceContact();
     }
 
+    void announceCommit(long index) {
+        announcedIndex = Math.min(index, raft.commitIndex());
+    }
+
+    boolean isCommitSent(long index) {
+        for (Progress progress : peers.values()) {
+            if (!progress.isCommitSent(index)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean hasReady() {
         return reads.roundWanted() || ticksUntilHeartbeat <= 0;
     }
@@ -217,16 +231,18 @@ final class Leader extends RaftRole {
                 progress.heartbeatDue();
             }
             boolean sent = false;
+            boolean needsNotice = false;
             if (progress.logLoss.isConfirmed()) {
                 snapshots.end(progress); // Only heartbeats continue, so that its next data directory can respond.
             } else if (!progress.needsSnapshot(raft.log().lastCompacted())) {
                 sent = progress.isStreaming() ? stream(peer, progress) : probe(peer, progress);
+                needsNotice = progress.needsCommitNotice(announcedIndex);
             } else if (comparisons.isOwnStateDisputed()) {
                 snapshots.end(progress);
             } else {
                 snapshots.send(peer, progress);
             }
-            if (!sent && (heartbeat || newRound || progress.awaitsCommitIndex())) {
+            if (!sent && (heartbeat || newRound || needsNotice || progress.awaitsCommitIndex())) {
                 appendEntries(peer, heartbeatIndex(progress), List.of());
             }
         }
@@ -291,7 +307,7 @@ final class Leader extends RaftRole {
     }
 
     private void appendEntries(NodeId peer, long prevIndex, List<LogEntry> entries) {
-        progressOf(peer).commitIndexSent(raft.commitIndex());
+        progressOf(peer).commitIndexSent(raft.commitIndex(), prevIndex + entries.size());
         raft.sendBeforeWrite(
                 peer,
                 new Message.AppendEntries(

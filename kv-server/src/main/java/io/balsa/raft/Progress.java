@@ -28,6 +28,9 @@ final class Progress {
     private long sentCommitIndex;
     private long sentReadIndex;
 
+    /** What the last message lets the follower commit, which ends at that message's last entry. */
+    private long usableCommitIndex;
+
     final LogLossDetector logLoss = new LogLossDetector();
 
     private Mode mode = Mode.PROBE;
@@ -155,8 +158,18 @@ final class Progress {
         return lastIncluded == null ? lastCompacted.index() : lastIncluded.index();
     }
 
-    void commitIndexSent(long commitIndex) {
+    void commitIndexSent(long commitIndex, long lastIndex) {
         sentCommitIndex = commitIndex;
+        usableCommitIndex = Math.min(commitIndex, lastIndex);
+    }
+
+    boolean isCommitSent(long index) {
+        return usableCommitIndex >= index;
+    }
+
+    /** Returns whether a message without entries would let the follower commit more of the log up to {@code index}. */
+    boolean needsCommitNotice(long index) {
+        return isStreaming() && !isCommitSent(Math.min(index, nextIndex - 1));
     }
 
     void readIndexSent(long readIndex) {

@@ -216,6 +216,13 @@ public final class Raft {
         role.connectionClosed(peer);
     }
 
+    /** Makes a leader tell its peers that {@code index} is committed, without waiting for an append or a heartbeat. */
+    public void announceCommit(long index) {
+        if (role instanceof Leader leader) {
+            leader.announceCommit(index);
+        }
+    }
+
     /**
      * Returns whether {@link #takeReady} has work even without further input. After any input, call {@link #takeReady}
      * regardless of this result.

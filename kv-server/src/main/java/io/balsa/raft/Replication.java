@@ -40,6 +40,11 @@ public final class Replication {
         return raft.currentRole() instanceof Leader leader ? leader.firstIndex() : -1;
     }
 
+    /** Returns whether this server leads, and has not yet told every peer that {@code index} is committed. */
+    public boolean hasUnsentCommit(long index) {
+        return raft.currentRole() instanceof Leader leader && !leader.isCommitSent(index);
+    }
+
     /** Returns whether this server leads, and has committed entries that are not on its own disk yet. */
     public boolean isAheadOfDisk() {
         return raft.isLeader() && raft.commitIndex() > raft.log().writtenIndex();

@@ -47,6 +47,7 @@ public final class BugZoo {
         bugs.addAll(ClientSimulationBugs.all());
         bugs.addAll(SlowServerBugs.all());
         bugs.addAll(LogLossBugs.all());
+        bugs.addAll(CommitNoticeBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);
     }

@@ -53,7 +53,10 @@ enum Feature {
     /** The leader's flushes often stall, so that it commits and applies ahead of its disk. */
     LEADER_STALLS,
     /** An operator asks lock holders to step down; see {@link StepDowns}. */
-    STEP_DOWN;
+    STEP_DOWN,
+
+    /** The leader sends commit notices; see {@link CommitNoticeInvariants}. */
+    COMMIT_NOTICES;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -46,6 +46,7 @@ final class Invariants implements Checks {
     private final Simulation simulation;
     private final MessageInvariants messages;
     private final ReadInvariants reads;
+    private final Checks notices;
     private final MembershipInvariants memberships;
     private final Map<NodeId, Observation> observations = new TreeMap<>();
     private final TreeMap<Long, NodeId> leaderOfTerm = new TreeMap<>();
@@ -56,6 +57,7 @@ final class Invariants implements Checks {
         this.simulation = simulation;
         messages = new MessageInvariants(simulation);
         reads = new ReadInvariants(simulation);
+        notices = simulation.allows(Feature.COMMIT_NOTICES) ? new CommitNoticeInvariants(simulation) : new Checks() {};
         memberships = new MembershipInvariants(simulation);
     }
 
@@ -171,6 +173,7 @@ final class Invariants implements Checks {
         observe(server, process);
         Raft raft = process.raft;
         reads.turnEnded(server, process, completed);
+        notices.turnEnded(server, process, completed);
         checkCompaction(server, process);
         if (raft.isLeader()) {
             checkLeader(server, raft);
@@ -490,6 +493,7 @@ final class Invariants implements Checks {
     public void sending(SimulatedServer server, Envelope envelope) {
         messages.sending(server, envelope);
         reads.sending(server, envelope);
+        notices.sending(server, envelope);
     }
 
     @Override

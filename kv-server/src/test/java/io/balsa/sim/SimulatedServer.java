@@ -434,6 +434,10 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             }
             running.nextTickMicros = Math.max(running.nextTickMicros + tickMicros, now);
         }
+        if (noticeDueMicros(running) == now) {
+            inputs.add(RaftLoop::sendCommitNotice);
+            simulation.count("commit notice");
+        }
         turnMicros = TURN_MICROS;
         if (!inputs.isEmpty() || running.hasMoreWork) {
             try {
@@ -458,8 +462,16 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             running.freeAtMicros = now + turnMicros;
         }
         boolean busy = running.hasMoreWork || !running.inbox.isEmpty();
-        schedule(running, busy ? now : running.nextTickMicros);
+        schedule(running, busy ? now : Math.min(running.nextTickMicros, noticeDueMicros(running)));
         turnMicros = 0;
+    }
+
+    /** Returns when the process needs a turn for a commit notice, or {@link Long#MAX_VALUE}. */
+    long noticeDueMicros(Incarnation running) {
+        long nanos = running.loop.nanosUntilCommitNotice();
+        return nanos == RaftLoop.NEVER || !simulation.allows(Feature.COMMIT_NOTICES)
+                ? Long.MAX_VALUE
+                : simulation.scheduler.nowMicros() + (nanos + 999) / 1_000;
     }
 
     private void send(List<Envelope> envelopes) {

@@ -46,6 +46,7 @@ class SimulationTest {
                         "read overtaken by a write",
                         "lost log repaired",
                         "renewal completed early",
+                        "commit notice",
                         "turn during a flush",
                         "flush awaited",
                         "applied ahead of the disk",

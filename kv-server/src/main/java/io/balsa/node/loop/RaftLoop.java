@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * thread may access the core or the state machine.
  */
 public final class RaftLoop {
+    /** The result of {@link #nanosUntilCommitNotice} if no notice is pending. */
+    public static final long NEVER = Long.MAX_VALUE;
+
     private static final int EXPIRE_TICKS = 5;
 
     /** The maximum total size of the committed entries that one loop iteration reads from the log. */
@@ -86,6 +89,7 @@ public final class RaftLoop {
     private final LockWaits lockWaits;
     private final CatchUp catchUp;
     private final RecentCommits recentCommits;
+    private final CommitNotices notices;
     private final LeaderTracker leader;
     private long tick;
     private long nextExpiryTick = EXPIRE_TICKS;
@@ -153,6 +157,7 @@ public final class RaftLoop {
         this.leader = new LeaderTracker(raft);
         this.catchUp = new CatchUp(timeouts);
         this.recentCommits = new RecentCommits(timeouts);
+        this.notices = new CommitNotices(raft, stateMachine);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals, waiters);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
     }
@@ -327,6 +332,7 @@ public final class RaftLoop {
         reads.serve(stateMachine.lastApplied(), nanoClock.getAsLong());
         admission.pacer.listingWindow.historyRead(readyReads.historyWork());
         lockWaits.respondToChanged();
+        notices.update(nanoClock.getAsLong());
     }
 
     /**
@@ -395,6 +401,16 @@ public final class RaftLoop {
         tick += ticks;
         admission.advance(ticks);
         raft.missedTicks(ticks);
+    }
+
+    /** Returns the time until a turn must get the input {@link #sendCommitNotice}. Each turn may change it. */
+    public long nanosUntilCommitNotice() {
+        return notices.nanosUntilDue(nanoClock.getAsLong());
+    }
+
+    /** Tells the peers of the latest change; see {@link CommitNotices}. */
+    public void sendCommitNotice() {
+        notices.send();
     }
 
     /** Returns the receiver for the results of {@link SnapshotTask}s. */

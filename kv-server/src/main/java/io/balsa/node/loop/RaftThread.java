@@ -60,6 +60,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     // The following fields are used only by the Raft thread.
     private long nextTick;
     private long turnNanos;
+    private @Nullable ScheduledFuture<?> noticeTimer;
 
     private boolean hasMoreWork;
 
@@ -127,8 +128,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         List<Input> inputs = inbox.take();
         turnNanos = System.nanoTime();
         boolean isTick = addTicks(inputs);
+        if (loop.nanosUntilCommitNotice() == 0) {
+            inputs.add(RaftLoop::sendCommitNotice);
+        }
         if (!hasMoreWork && inputs.isEmpty()) {
-            inbox.turnFinished(loop.settledIndex());
+            becomeIdle();
             return;
         }
         RaftLoop.Turn turn = loop.beginTurn(inputs);
@@ -172,8 +176,20 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         if (isYielding) {
             schedule(this::resume, 0);
         } else {
-            inbox.turnFinished(loop.settledIndex());
+            becomeIdle();
         }
+    }
+
+    /** Waits for an input, a tick or a pending commit notice. */
+    private void becomeIdle() {
+        if (noticeTimer != null) {
+            noticeTimer.cancel(false);
+        }
+        long delayNanos = loop.nanosUntilCommitNotice();
+        noticeTimer = delayNanos == RaftLoop.NEVER
+                ? null
+                : thread.schedule(() -> run(this::turnIfNeeded), delayNanos, TimeUnit.NANOSECONDS);
+        inbox.turnFinished(loop.settledIndex());
     }
 
     /** Runs a step of the loop and reports any failure, because the executor would only log it. */
