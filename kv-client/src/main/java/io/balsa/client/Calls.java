@@ -361,7 +361,7 @@ final class Calls implements AutoCloseable {
     private <T> T await(Call<T> call, Endpoints targets) {
         checkMayBlock(call.operation().name());
         ObservedCall observed = observers.callStarted(call.operation(), false);
-        Invocation<T> invocation = invocation(call, targets, sender, observed);
+        Invocation<T> invocation = invocation(call, targets, sender.forBlockingCalls(), observed);
         CompletableFuture<T> result = run(invocation, observed, call, Receiver.THREAD);
         try {
             return FutureWaits.get(result, invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS);

@@ -33,10 +33,16 @@ public final class BatchLane {
     private static final int CAUTIOUS_BYTES_MAX = 8 << 10;
 
     /**
-     * The maximum number of concurrent requests. While one is in flight, another is sent only if its batch is full.
-     * Lease renewals have separate limits.
+     * The maximum number of concurrent requests. While one is in flight, another is sent only if its batch is full,
+     * or by {@link #mayOverlap}. Lease renewals have separate limits.
      */
     static final int REQUESTS_MAX = 4;
+
+    /** After more than two calls were open at once, this many calls do not overlap. */
+    public static final int CROWDED_CALLS = 16;
+
+    /** A larger write does not overlap another, because they could compete for a slow link. */
+    private static final int OVERLAP_BYTES_MAX = 32 << 10;
 
     /** Limits the writes with IDs that pile up at a paused server, whose sessions could evict each other. */
     public static final int SESSIONS_MAX = 8 * OPERATIONS_MAX;
@@ -80,6 +86,7 @@ public final class BatchLane {
     /** Whether a write that cannot be repeated has been queued since the queue was last empty. */
     private boolean hasUnrepeatable;
 
+    private int crowdedCallsLeft;
     private boolean sending;
     /** The slot of the latest empty batch that tests a format, or null. */
     private @Nullable Slot test;
@@ -106,6 +113,7 @@ public final class BatchLane {
             hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
             waiting.add(exchange);
             waitingBytes += exchange.batchEntry.bytesMax();
+            crowdedCallsLeft = isCrowded() ? CROWDED_CALLS : Math.max(0, crowdedCallsLeft - 1);
         }
         sendPending();
     }
@@ -146,7 +154,7 @@ public final class BatchLane {
                 sending = false;
                 return false;
             }
-            slot = new Slot();
+            slot = new Slot(next);
             slots.add(slot);
             test = needsTest ? slot : null;
         }
@@ -213,7 +221,25 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= OPERATIONS_MAX || waitingBytes >= BYTES_MAX;
-        return (requests == 0 || (requests < REQUESTS_MAX && isFull)) && sessionsInUse() < SESSIONS_MAX;
+        return (requests == 0 || (requests < REQUESTS_MAX && isFull) || mayOverlap()) && sessionsInUse() < SESSIONS_MAX;
+    }
+
+    /**
+     * Returns whether a write may overlap another thread's. Two callers cannot form a batch, but more callers gain more from one.
+     * The second write must be retryable, so that a failover fails no additional call. Guarded by this.
+     */
+    private boolean mayOverlap() {
+        return queue == BatchEntry.Queue.WRITES
+                && crowdedCallsLeft == 0
+                && slots.size() == 1
+                && slots.element().isBlocking
+                && !hasUnrepeatable
+                && waitingBytes <= OVERLAP_BYTES_MAX;
+    }
+
+    // Guarded by this.
+    private boolean isCrowded() {
+        return slots.size() > 1 || waiting.size() + (slots.isEmpty() ? 0 : slots.element().calls) > 2;
     }
 
     // Guarded by this.
@@ -270,8 +296,17 @@ public final class BatchLane {
     /** A permit for one in-flight request. It is released on the response or after a timeout, and each may let the next request start. */
     private final class Slot {
         private final long takenAtNanos = timer.nanoTime();
+        private final int calls;
+        /** Whether its only call blocks a thread. An asynchronous call must not be overtaken by its caller's next one. */
+        private final boolean isBlocking;
+
         private Runnable disarm = () -> {};
         private boolean released;
+
+        Slot(List<BatchedExchange> operations) {
+            calls = operations.size();
+            isBlocking = calls == 1 && operations.get(0).isBlocking;
+        }
 
         synchronized void releaseAfter(Duration time) {
             disarm.run();

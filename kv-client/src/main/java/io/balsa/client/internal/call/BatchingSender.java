@@ -56,6 +56,11 @@ public final class BatchingSender implements Sender {
 
     @Override
     public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
+        return open(endpoint, operation, cluster, false);
+    }
+
+    private HttpTransport.Exchange open(
+            Endpoint endpoint, Operation<?> operation, Cluster cluster, boolean isBlocking) {
         BatchEntry batchEntry = operation.batchEntry();
         if (batchEntry == null) {
             return transport.open(endpoint, operation.request().get().expecting(cluster));
@@ -70,7 +75,12 @@ public final class BatchingSender implements Sender {
                         delivery,
                         cluster.features(),
                         () -> stopped || collecting.get() > 0));
-        return new BatchedExchange(lane, operation, batchEntry);
+        return new BatchedExchange(lane, operation, batchEntry, isBlocking);
+    }
+
+    @Override
+    public Sender forBlockingCalls() {
+        return (endpoint, operation, cluster) -> open(endpoint, operation, cluster, true);
     }
 
     @Override

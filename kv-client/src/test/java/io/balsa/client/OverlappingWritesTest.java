@@ -1,0 +1,95 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.internal.call.BatchLane;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which writes are sent while another is in flight. The clock is stopped, so only a response ends a write's wait. */
+final class OverlappingWritesTest {
+    private final Semaphore arrivals = new Semaphore(0);
+    private final Semaphore releases = new Semaphore(0);
+    private final List<Integer> requestSizes = new CopyOnWriteArrayList<>();
+    private final FakeServer server = new FakeServer(request -> {
+        requestSizes.add(BatchFixture.operations(request));
+        if (request.target().contains("/held")) {
+            arrivals.release();
+            releases.acquire();
+        }
+        return BatchFixture.allWritten(request);
+    });
+    private final BalsaClient client = new ManualClock().client(server.url()).build();
+
+    OverlappingWritesTest() throws IOException {}
+
+    @AfterEach
+    void close() throws Exception {
+        releases.release();
+        client.close();
+        server.close();
+    }
+
+    private static CompletableFuture<?> blockingPut(BalsaClient client) {
+        return CompletableFuture.runAsync(() -> client.put("held", "v"));
+    }
+
+    private void assertOverlaps() throws InterruptedException {
+        CompletableFuture<?> held = blockingPut(client);
+        arrivals.acquire();
+        assertThat(client.putAsync("second", "v")).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(held).isNotDone();
+        releases.release();
+        held.join();
+    }
+
+    /** A write that had to wait shares a batch with the next one. */
+    private void assertWaits(BalsaClient writer, CompletableFuture<?> held, String value) throws InterruptedException {
+        arrivals.acquire();
+        requestSizes.clear();
+        CompletableFuture<?> second = writer.putAsync("second", value);
+        CompletableFuture<?> third = writer.putAsync("third", "v");
+        releases.release();
+        CompletableFuture.allOf(held, second, third).join();
+        assertThat(requestSizes).contains(2).doesNotContain(1);
+    }
+
+    @Test
+    void writeDoesNotWaitForAnotherThread() throws InterruptedException {
+        assertOverlaps();
+    }
+
+    @Test
+    void asynchronousWriteIsNotOvertaken() throws InterruptedException {
+        assertWaits(client, client.putAsync("held", "v"), "v");
+    }
+
+    @Test
+    void largeWriteWaits() throws InterruptedException {
+        assertWaits(client, blockingPut(client), "v".repeat(64 << 10));
+    }
+
+    @Test
+    void writeThatCannotBeRetriedWaits() throws InterruptedException {
+        try (BalsaClient plain =
+                new ManualClock().client(server.url()).writeSessions(false).build()) {
+            assertWaits(plain, blockingPut(plain), "v");
+        }
+    }
+
+    @Test
+    void writesAreBatchedUntilTheThirdCallerIsGone() throws InterruptedException {
+        assertWaits(client, client.putAsync("held", "v"), "v");
+        assertWaits(client, blockingPut(client), "v");
+        for (int i = 0; i < 2 * BatchLane.CROWDED_CALLS; i++) {
+            client.put("alone", "v");
+        }
+        assertOverlaps();
+    }
+}
