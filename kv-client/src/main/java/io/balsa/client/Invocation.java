@@ -119,6 +119,9 @@ final class Invocation<T> {
     private @Nullable Runnable cancelPhaseTimer;
 
     private @Nullable Runnable cancelDeadline;
+    /** How long the server took to request the next attempt, which must not time out sooner; otherwise 0. */
+    private long roundTripNanos;
+
     private int redirectsInARow;
     private boolean hasTriedNewToken;
     private long movedInTerm = Long.MIN_VALUE;
@@ -451,7 +454,9 @@ final class Invocation<T> {
     // Guarded by this.
     private void armTimeout(OpenAttempt attempt, long nowNanos) {
         long left = endNanos - nowNanos;
-        long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
+        long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
+        roundTripNanos = 0;
+        long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
         } else {
@@ -644,7 +649,7 @@ final class Invocation<T> {
                             : callFailure().failure(verdict.code(), verdict.why(), cause));
         };
         switch (verdict.step()) {
-            case RESEND -> attempt(endpoint);
+            case RESEND -> resend(attempt);
             case FOLLOW_REDIRECT -> redirected(endpoint, ((Outcome.Redirect) Objects.requireNonNull(outcome)).leader());
             case TRY_NEXT_SERVER -> attemptNext();
             case EXCLUDE_SERVER -> exclude(endpoint, giveUp);
@@ -653,6 +658,13 @@ final class Invocation<T> {
             case REFRESH_REVISION -> searchLeader(found -> pause(Duration.ZERO));
             case FAIL, SUCCEED -> giveUp.run();
         }
+    }
+
+    private void resend(OpenAttempt rejected) {
+        synchronized (this) {
+            roundTripNanos = shared.timer.nanoTime() - rejected.sentAtNanos;
+        }
+        attempt(rejected.endpoint());
     }
 
     /** Records what an unsuccessful attempt shows about its server, and returns the delay that the server asks for. */
