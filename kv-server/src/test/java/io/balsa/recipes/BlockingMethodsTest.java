@@ -181,7 +181,8 @@ final class BlockingMethodsTest {
                 isCache || method.matches("(Semaphore|Barrier|DistributedReadWriteLock).*")
                         ? Caller.OK
                         : "RejectedExecutionException";
-            case QUEUED_TASKS, BUSY_EXECUTOR, BLOCKING_EXECUTOR, REJECTING_EXECUTOR, DIRECT_EXECUTOR -> ANSWERED;
+            case QUEUED_TASKS, BUSY_EXECUTOR, BLOCKING_EXECUTOR, REJECTING_EXECUTOR, DIRECT_EXECUTOR ->
+                method.endsWith(".requestStepDown") ? ANSWERED + "|fence_lost" : ANSWERED;
         };
     }
 
