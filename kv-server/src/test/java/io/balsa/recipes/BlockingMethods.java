@@ -43,7 +43,7 @@ final class BlockingMethods {
             + "|BalsaClient\\.(counter|typed|lock|readWriteLock|semaphore|barrier|access|history|at)"
             + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
             + "|LeaderElection\\.(isLeader|rejection|lastError|checkFailure|stepDown)"
-            + "|CachedPrefix\\.(get|snapshot|revision|staleFor|close)");
+            + "|CachedPrefix\\.(get|snapshot|revision|staleFor|wasEmptied|close)");
 
     /** A class can reach the servers only if it has a field of one of these types. */
     private static final Pattern CONNECTED = Pattern.compile("Calls|Leases|Watch(es)?|BalsaClient|DistributedLock");
