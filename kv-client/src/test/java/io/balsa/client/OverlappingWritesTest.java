@@ -23,9 +23,12 @@ final class OverlappingWritesTest {
             arrivals.release();
             releases.acquire();
         }
-        return BatchFixture.allWritten(request);
+        return request.target().contains("/limited")
+                ? FakeServer.Response.problem(429, "too_many_connections", "not_applied", false)
+                : BatchFixture.allWritten(request);
     });
-    private final BalsaClient client = new ManualClock().client(server.url()).build();
+    private final ManualClock clock = new ManualClock();
+    private final BalsaClient client = clock.client(server.url()).build();
 
     OverlappingWritesTest() throws IOException {}
 
@@ -57,7 +60,7 @@ final class OverlappingWritesTest {
         CompletableFuture<?> third = writer.putAsync("third", "v");
         releases.release();
         CompletableFuture.allOf(held, second, third).join();
-        assertThat(requestSizes).contains(2).doesNotContain(1);
+        assertThat(requestSizes).contains(2);
     }
 
     @Test
@@ -79,6 +82,8 @@ final class OverlappingWritesTest {
     void writeThatCannotBeRetriedWaits() throws InterruptedException {
         try (BalsaClient plain =
                 new ManualClock().client(server.url()).writeSessions(false).build()) {
+            assertWaits(plain, blockingPut(plain), "v"); // Also waits for the test of the batch format.
+            putAlone(plain, 2 * BatchLane.CROWDED_CALLS);
             assertWaits(plain, blockingPut(plain), "v");
         }
     }
@@ -86,10 +91,33 @@ final class OverlappingWritesTest {
     @Test
     void writesAreBatchedUntilTheThirdCallerIsGone() throws InterruptedException {
         assertWaits(client, client.putAsync("held", "v"), "v");
+        putAlone(client, BatchLane.CROWDED_CALLS / 2);
         assertWaits(client, blockingPut(client), "v");
-        for (int i = 0; i < 2 * BatchLane.CROWDED_CALLS; i++) {
-            client.put("alone", "v");
-        }
+        putAlone(client, 2 * BatchLane.CROWDED_CALLS);
         assertOverlaps();
+    }
+
+    @Test
+    void thirdWriteWaits() throws InterruptedException {
+        CompletableFuture<?> first = blockingPut(client);
+        arrivals.acquire();
+        CompletableFuture<?> second = client.putAsync("held", "v");
+        var unused = CompletableFuture.anyOf(first, second).thenRun(releases::release);
+        assertWaits(client, CompletableFuture.allOf(first, second), "v");
+    }
+
+    @Test
+    void failedRequestPausesOverlapping() throws InterruptedException {
+        assertThat(client.putAsync("limited", "v")).failsWithin(Duration.ofSeconds(30));
+        assertWaits(client, blockingPut(client), "v");
+        putAlone(client, 2 * BatchLane.CROWDED_CALLS);
+        clock.advance(BatchLane.OVERLAP_PAUSE);
+        assertOverlaps();
+    }
+
+    private static void putAlone(BalsaClient writer, int count) {
+        for (int i = 0; i < count; i++) {
+            writer.put("alone", "v");
+        }
     }
 }

@@ -41,6 +41,9 @@ public final class BatchLane {
     /** After more than two calls were open at once, this many calls do not overlap. */
     public static final int CROWDED_CALLS = 16;
 
+    /** How long writes do not overlap after a failure, which a limit on connections may have caused. */
+    public static final Duration OVERLAP_PAUSE = Duration.ofMinutes(1);
+
     /** A larger write does not overlap another, because they could compete for a slow link. */
     private static final int OVERLAP_BYTES_MAX = 32 << 10;
 
@@ -87,6 +90,7 @@ public final class BatchLane {
     private boolean hasUnrepeatable;
 
     private int crowdedCallsLeft;
+    private long overlapsFromNanos;
     private boolean sending;
     /** The slot of the latest empty batch that tests a format, or null. */
     private @Nullable Slot test;
@@ -105,6 +109,7 @@ public final class BatchLane {
         this.timer = timer;
         this.delivery = delivery;
         this.paused = paused;
+        this.overlapsFromNanos = timer.nanoTime();
         this.formats = new BatchFormatChoice(endpoint, queue, features);
     }
 
@@ -234,7 +239,12 @@ public final class BatchLane {
                 && slots.size() == 1
                 && slots.element().isBlocking
                 && !hasUnrepeatable
-                && waitingBytes <= OVERLAP_BYTES_MAX;
+                && waitingBytes <= OVERLAP_BYTES_MAX
+                && timer.nanoTime() - overlapsFromNanos >= 0;
+    }
+
+    private synchronized void pauseOverlaps() {
+        overlapsFromNanos = timer.nanoTime() + OVERLAP_PAUSE.toNanos();
     }
 
     // Guarded by this.
@@ -259,6 +269,9 @@ public final class BatchLane {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
+            if (reply == null || reply.status() == 429 || reply.status() >= 500) {
+                pauseOverlaps();
+            }
             slot.release();
             exchange.end(reply, failure);
         });
