@@ -67,12 +67,17 @@ final class RolloutLock implements AutoCloseable {
                 throw failure.getCause() instanceof BalsaException cause ? cause : failure;
             }
         }
+        request = lock.tryAcquire().map(CompletableFuture::completedFuture).orElseGet(this::joinQueue);
+        var unused = request.whenComplete(this::onResult);
+        return null;
+    }
+
+    /** Reports the holder after a failed attempt. Before it, all hosts that see a change would find the lock free. */
+    private CompletableFuture<Held> joinQueue() {
         lock.holder()
                 .ifPresent(
                         other -> report.accept("waiting for the lock " + lock.name() + ", held by " + other.value()));
-        request = lock.acquireAsync(YEAR);
-        var unused = request.whenComplete(this::onResult);
-        return null;
+        return lock.acquireAsync(YEAR);
     }
 
     private void onResult(@Nullable Held held, @Nullable Throwable failure) {

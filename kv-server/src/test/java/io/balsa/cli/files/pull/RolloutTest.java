@@ -12,6 +12,8 @@ import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +60,24 @@ final class RolloutTest extends SharedServer {
         server.put("p/a", "next");
         hosts.forEach(host -> host.prints("switched"));
         assertReloads("first next", "second next");
+    }
+
+    @Test
+    void hostsThatRequestTheLockSimultaneouslyReportItsHolder() {
+        List<String> messages = new CopyOnWriteArrayList<>();
+        List<RolloutLock> locks = Stream.of("a", "b", "c", "d")
+                .map(host -> new RolloutLock(server.client, "web", host, () -> {}, messages::add))
+                .toList();
+        try {
+            locks.stream()
+                    .map(lock -> CompletableFuture.supplyAsync(lock::poll, task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(messages).hasSize(3).allMatch(message -> message.startsWith("waiting for the lock web"));
+        } finally {
+            locks.forEach(RolloutLock::close);
+        }
+        eventually(() -> assertThat(server.client.locks("")).isEmpty());
     }
 
     @Test
