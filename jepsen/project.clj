@@ -10,5 +10,6 @@
   ;; Built by: mvn -DskipTests -pl kv-server -am package
   :resource-paths ["../kv-server/target/kv-server.jar" "../kv-server/target/test-classes"
                    "../kv-server/test-support/target/classes"]
-  :jvm-opts ["-Xmx8g"]
+  ;; Elle loads a library that otherwise needs a display.
+  :jvm-opts ["-Xmx8g" "-Djava.awt.headless=true"]
   :main jepsen.balsa.library)
