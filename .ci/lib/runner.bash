@@ -17,7 +17,8 @@ Usage: .ci/run                    run the default set, and stop at the first fai
        .ci/run --list             list the sets and their steps
 
 Needs Debian, JDK 17, Maven, git and micromamba. As root, each step installs the packages that it needs. JDK25 is the home
-directory of JDK 25, and CI_SEED replaces the seed. Logs and results are kept in target/ci.
+directory of JDK 25, and CI_SEED replaces the seed. CI_OMIT lists steps that this machine cannot run, separated by spaces.
+Logs and results are kept in target/ci.
 
 Exit codes: 0 passed; 1 a step failed, or skipped a check that is not in .ci/allowed-skips; 2 invalid arguments
 HELP
@@ -112,6 +113,10 @@ main() {
   trap 'exit 143' TERM
 
   for name in "${planned[@]}"; do
+    if [[ " ${CI_OMIT:-} " == *" $name "* ]]; then
+      printf '%s: the whole step\n    allowed: it is listed in CI_OMIT\n' "$name" >>"$CI_RESULTS/skips"
+      continue
+    fi
     [[ $CI_SET == release && " ${RELEASE[*]} " == *" $name "* && $(last_result "$name") == passed* ]] || run_step "$name"
     [[ ${#failed[@]} == 0 || $CI_SET != default ]] || break
   done

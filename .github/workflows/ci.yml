@@ -11,6 +11,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # This step needs cgroup v1, which hosted runners do not have.
+  CI_OMIT: kubernetes
+
 jobs:
   # A change runs the default set. A nightly or manual run has one job for the release set, and one for each nightly step.
   plan:
@@ -21,19 +25,19 @@ jobs:
       - uses: actions/checkout@v5
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "runs=$(.ci/run --list | awk '$1 == "nightly" { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "runs=$(.ci/run --list | awk -v omit="$CI_OMIT" '$1 == "nightly" && $2 != omit { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
 
   run:
     needs: plan
     name: ${{ matrix.run || 'default' }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180 # The release set has a budget of 130 minutes, without downloads.
     strategy:
       fail-fast: false
       matrix:
         run: ${{ fromJSON(needs.plan.outputs.runs) }}
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The steps mount loop devices and create network namespaces. Podman's store in /tmp must not be on overlayfs.
       options: --privileged --init --volume /dev:/dev --volume /tmp
     steps:
@@ -50,6 +54,12 @@ jobs:
         with: { distribution: temurin, java-version: '25' }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: '17' }
+      # Not the cache of setup-java, which looks below HOME. In a container, that is not Maven's home directory.
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
       - run: |
           apt-get update && apt-get install -y --no-install-recommends maven
           git config --global --add safe.directory "$PWD"
@@ -82,7 +92,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: '17' }
+        with: { distribution: temurin, java-version: '17', cache: maven }
       - run: mvn -B -DskipTests -pl kv-server/junit -am install
       - run: .ci/e2e/platforms/scenario
       - if: runner.os == 'Windows'
