@@ -3,7 +3,6 @@
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
-            [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.lists :as lists]
@@ -36,7 +35,7 @@
 (defrecord AppendClient [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ _test {[k v] :value, :as op}]
     (case (:f op)

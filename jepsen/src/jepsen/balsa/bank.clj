@@ -3,7 +3,6 @@
   all of them at once sees that they come to nothing together, and that none owes more than it may."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
-            [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.random :as random]
@@ -29,7 +28,7 @@
 (defrecord BankClient [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ _test {:keys [f value] :as op}]
     (let [seen (fn [revision items]
@@ -58,7 +57,9 @@
   (let [reads (filter #(and (#{:read :read-page} (:f %)) (= :ok (:type %))) (history/completions history))
         show #(dissoc % :invoked :calls)
         wrong (remove (comp whole? :value) reads)
-        differing (for [[_ reads] (group-by :revision reads) :when (not (apply = (map :value reads)))] reads)]
+        differing (for [[_ reads] (group-by :revision (filter :revision reads))
+                        :when (not (apply = (map :value reads)))]
+                    reads)]
     (cond-> {:valid? (cond (or (seq wrong) (seq differing)) false (some (comp seq :value) reads) true :else :unknown)
              :reads (count reads)
              :states (count (distinct (map :value reads)))}

@@ -39,19 +39,21 @@
       (seq rare) (assoc :why (str "fewer than " ok-min " :ok operations: " (vec rare))))))
 
 (defn errors
-  "Counts why operations had no answer. Says nothing about validity."
+  "Counts the workload's calls by outcome, and why operations had no answer. Says nothing about validity."
   [_test history]
   {:valid? true
+   :calls (merge {:ok 0, :fail 0, :info 0} (frequencies (map :type (history/calls (remove #(= :probe (:f %)) history)))))
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Unknown unless each kind of fault that was asked for is shown to have happened, and the cluster is whole at the end."
+  "Unknown unless each kind of fault that was asked for is shown to have happened, and the cluster is whole at the end.
+  Invalid if a step itself found an anomaly."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))
         missing (for [[fault steps] faults :when (not-any? shown steps)] fault)
         errors (keep :error done)]
-    (cond-> {:valid? (if (or (seq missing) (seq errors) cut-short) :unknown true)
+    (cond-> {:valid? (cond (some :anomaly? done) false, (or (seq missing) (seq errors) cut-short) :unknown, :else true)
              :shown (frequencies (map :f (filter (comp seq :proof) done)))}
       (seq missing) (assoc :not-shown (vec missing))
       (seq errors) (assoc :errors (vec errors))

@@ -30,14 +30,18 @@
   [nil flag what :default default :parse-fn parse-long
    :validate [#(and % (<= 1 % most)) (str "must be 1 to " most)]])
 
+(def ^:private fault-names (merge nemesis/faults tests/fault-groups))
+
 (def ^:private options
   [["-w" "--workload NAME" (str "Client workload: " (names tests/workloads))
     :default "register" :validate [tests/workloads (str "must be one of " (names tests/workloads))]]
    [nil "--nemesis FAULTS" (str "Faults to inject, up to two at a time: none, or a comma-separated list of "
-                                (names nemesis/faults))
+                                (names fault-names))
     :default [:kill :partition] :default-desc "kill,partition"
     :parse-fn parse-nemesis
-    :validate [#(every? nemesis/faults %) (str "must be none or a comma-separated list of " (names nemesis/faults))]]
+    :validate [#(every? fault-names %) (str "must be none or a comma-separated list of " (names fault-names))]]
+   [nil "--client KIND" "How a key workload calls the servers: http, or java for Java clients that five threads share"
+    :id :client-kind :default "http" :validate [#{"http" "java"} "must be http or java"]]
    [nil "--lasting" "Let every second fault of each kind last 16 s, as disk faults always do"]
    [nil "--flush-delay MS" "Delay every flush of every server throughout the run (requires a C compiler)"
     :parse-fn parse-long :validate [#(and % (<= 1 % 50)) "must be 1 to 50"]]
@@ -93,6 +97,7 @@
   [test {:keys [valid?] :as results} full?]
   (when (or full? (not (true? valid?)))
     (pprint/pprint results))
+  (run! println (progress/counts results))
   (println (progress/judged results))
   (println (progress/verdict test results))
   (run! println (progress/files test))
@@ -101,7 +106,8 @@
 (defn- test!
   "Runs one test; its verdict, or nil when it cannot run here."
   [opts]
-  (let [{:keys [dir] :as test} (tests/prepare opts)]
+  (let [opts (tests/with-groups-expanded opts)
+        {:keys [dir] :as test} (tests/prepare opts)]
     (if-let [obstacle (obstacles/obstacle opts)]
       (println (str "SKIPPED: " (.getName (.getParentFile dir)) ": " obstacle))
       (report! test (core/run-test! (assoc test :progress? true)) false))))
@@ -114,16 +120,26 @@
                         (test! (assoc (merge opts more) :workload workload :nemesis nemesis)))
                       matrix))))
 
+(defn conflict
+  "Returns why the options of a single test do not fit together, or nil."
+  [{:keys [client-kind nemesis via workload] :as opts}]
+  (cond
+    (and (= "java" client-kind) (not-any? #{workload} (conj tests/key-workloads "client-register")))
+    (str "--client java needs one of these workloads: " (str/join ", " tests/key-workloads))
+
+    (and (not= "direct" via) (not (tests/java? opts)) (not-any? #{workload} tests/recipes))
+    (str "--via " via " needs --client java, or one of these workloads: client-register, " (str/join ", " tests/recipes))
+
+    :else (some #(some->> (tests/unfit opts %) (str "the fault " (name %) " ")) nemesis)))
+
 (defn run-command!
   "Does what the arguments say; returns the exit code."
   [args]
-  (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)
-        proxied (tests/proxied (:via options))]
+  (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)]
     (cond
       (:help options) (do (println (usage summary)) 0)
       errors (do (run! println errors) 2)
-      (and (= ["test"] arguments) proxied (not-any? #{(:workload options)} proxied))
-      (do (println (str "--via " (:via options) " needs one of these workloads: " (str/join ", " proxied))) 2)
+      (and (= ["test"] arguments) (conflict options)) (do (println (conflict options)) 2)
       (and (:etcd options)
            (not (or (= ["test-jetcd"] arguments)
                     (and (= ["test"] arguments) (some #{(:workload options)} etcd/through-jetcd)))))

@@ -10,9 +10,10 @@
   (invoke! [client test op] "Does what the operation says; returns it as :ok, :fail or :info."))
 
 (defn server
-  "A node as a server for jepsen.balsa.kv: its URL, unless the test runs nginx or can :connect to another API."
+  "A node as a server for jepsen.balsa.kv: its URL, unless the test has a :java client, runs nginx or can :connect to
+  another API."
   [test node]
-  (or (:nginx-url test) ((:connect test db/url) test node)))
+  (or (:java test) (:nginx-url test) ((:connect test db/url) test node)))
 
 (defn close!
   "Ends what the client has of its own, if it has anything, such as a program."

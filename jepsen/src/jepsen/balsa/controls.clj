@@ -27,6 +27,8 @@
   "Which bug of io.balsa.bugs.BugZoo or io.balsa.tools.faults.PlantedBug each workload must find, against which faults. Where
   one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
   [["a retry is applied again" "idempotency" []]
+   ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
+   ["the leader counts entries that it is still flushing" "register" [:power-held]]
    ["a deposed leader serves reads without a quorum + a leader without a majority does not step down"
     "register" [:partition]]
    ["reads skip the quorum check" "register" [:pause]]

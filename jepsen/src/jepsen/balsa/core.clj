@@ -14,12 +14,18 @@
             [jepsen.balsa.health.liveness :as liveness]
             [jepsen.balsa.health.observer :as observer]
             [jepsen.balsa.history :as history]
+            [jepsen.balsa.java-client :as java-client]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.nemesis.damage]
             [jepsen.balsa.nemesis.disks]
             [jepsen.balsa.nemesis.lag]
             [jepsen.balsa.nemesis.members]
+            [jepsen.balsa.nemesis.operator]
+            [jepsen.balsa.nemesis.power]
             [jepsen.balsa.nemesis.snapshot]
+            [jepsen.balsa.net :as net]
+            [jepsen.balsa.net.balancer :as balancer]
             [jepsen.balsa.net.namespaces :as namespaces]
             [jepsen.balsa.net.nginx :as nginx]
             [jepsen.balsa.net.proxies :as proxies]
@@ -91,11 +97,12 @@
 
 (defn- shows-enough?
   "Whether there is enough in the history for a verdict."
-  [{:keys [enough] :as test} history]
+  [{:keys [count-batches? enough] :as test} history]
   (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults
                                                      :crashes crashes/checker, :evidence evidence/checker
                                                      :liveness liveness/checker, :attribution attribution/checker}
-                                              enough (assoc :workload enough)))
+                                              enough (assoc :workload enough)
+                                              count-batches? (assoc :batches java-client/check-batches)))
                            test history))))
 
 (defn- running
@@ -172,16 +179,17 @@
 
 (defn analyze
   "The verdict on a history, with all that its checkers say."
-  [{:keys [checker] :as test} history]
-  ((checker/compose {:workload checker
-                     :crashes crashes/checker
-                     :evidence evidence/checker
-                     :stats checker/stats
-                     :errors checker/errors
-                     :availability availability/checker
-                     :liveness liveness/checker
-                     :attribution attribution/checker
-                     :faults checker/faults})
+  [{:keys [checker count-batches?] :as test} history]
+  ((checker/compose (cond-> {:workload checker
+                             :crashes crashes/checker
+                             :evidence evidence/checker
+                             :stats checker/stats
+                             :errors checker/errors
+                             :availability availability/checker
+                             :liveness liveness/checker
+                             :attribution attribution/checker
+                             :faults checker/faults}
+                      count-batches? (assoc :batches java-client/check-batches)))
    test history))
 
 (defn- store!
@@ -198,7 +206,8 @@
   (let [open-net (case net "proxies" proxies/open, "netns" namespaces/open)
         network (open-net nodes)
         test (cond-> test
-               (:power faults) (assoc :disks (disk/open (io/file dir "data") nodes)))
+               (some disk/faults (keys faults)) (assoc :disks (disk/open (io/file dir "data") nodes))
+               (:lost-responses faults) (assoc :relays (zipmap nodes (map #(balancer/open [(net/url network %)]) nodes))))
         test (assoc test
                     :db (db/cluster test network)
                     :history (history/recorder)
@@ -222,11 +231,13 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :etcd :jar :lasting :flush-delay :flush-stalls :seed :cut-short]))
+                                                   :via :etcd :jar :lasting :flush-delay :flush-stalls :seed :cut-short
+                                                   :client-kind :successes-min]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))
       (finally
         (db/teardown! test)
+        (run! balancer/close! (vals (:relays test)))
         (.removeShutdownHook (Runtime/getRuntime) teardown)
         (db/delete! (io/file dir "data"))))))

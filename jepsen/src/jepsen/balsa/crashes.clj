@@ -10,7 +10,8 @@
   "Adds the servers' new failures to the history."
   [{:keys [db history]}]
   (locking (:monitors db)
-    (doseq [[node ^FailureMonitor monitor] @(:monitors db), failure (.poll monitor [])]
+    (doseq [[node ^FailureMonitor monitor] @(:monitors db)
+            failure (.poll monitor (if (@(:corrupt db) node) FailureMonitor/CORRUPTION []))]
       (history/record! history {:process :observer, :type :info, :f :server-failure, :node node, :value failure}))))
 
 (defn monitor!
@@ -19,13 +20,19 @@
   (record! test)
   (swap! (:monitors db) assoc node (FailureMonitor. server)))
 
+(defn expect-corruption!
+  "From now on, lets this set of nodes, and no others, report corrupt stores."
+  [{:keys [db] :as test} nodes]
+  (record! test)
+  (reset! (:corrupt db) nodes))
+
 (defn ignoring
-  "Returns (f), and ignores the failures that occur meanwhile."
-  [{:keys [db] :as test} f]
+  "Returns (f), and ignores the failures of these nodes meanwhile."
+  [{:keys [db] :as test} nodes f]
   (locking (:monitors db)
     (record! test)
     (let [result (f)]
-      (run! FailureMonitor/.skip (vals @(:monitors db)))
+      (run! FailureMonitor/.skip (map @(:monitors db) nodes))
       result)))
 
 (defn failures

@@ -3,6 +3,7 @@
   replaces :launch, :status and :probe-server."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
+            [clojure.java.shell :as shell]
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.crashes :as crashes]
@@ -21,13 +22,14 @@
 
 (defn cluster
   "The servers of a test: the :net that they are on and, behind atoms, their :processes, which of them are :down since
-  somebody killed them, which are :away, removed or without their disk, and what the nemesis has :counted. There is :room for
-  two faults at a time."
+  somebody killed them, which are :away, removed or without their disk, which have :corrupt files, and what the nemesis has
+  :counted. There is :room for two faults at a time."
   [{:keys [nodes] :as test} net]
   (let [server (:launch test launch/initial)]
     {:net net
      :down (atom #{})
      :away (atom {})
+     :corrupt (atom #{})
      :counted (atom {})
      :replacing? (atom false)
      :monitors (atom {})
@@ -50,8 +52,17 @@
   [{:keys [urls] :as test} node]
   (if urls
     (urls node)
-    (let [{:keys [host http]} (net/address (get-in test [:db :net]) node)]
-      (str "http://" host ":" http))))
+    (net/url (get-in test [:db :net]) node)))
+
+(defn client-url
+  "Where the Java client reaches a node: at its relay if responses can be lost, and otherwise directly."
+  [{:keys [relays] :as test} node]
+  (get-in relays [node :url] (url test node)))
+
+(defn away
+  "Returns the set of nodes that only the fault which stopped them may start."
+  [test]
+  (set (keep first (vals @(get-in test [:db :away])))))
 
 (defn command-beside
   "The command that runs another one on the machine of a node: cut off with it, where machines can be. Of a cluster that is
@@ -197,6 +208,12 @@
   [^File directory]
   (when (.exists directory)
     (run! io/delete-file (reverse (file-seq directory)))))
+
+(defn sync!
+  "Makes the harness's own changes to a node's files survive a power cut."
+  [{:keys [disks]} node]
+  (when disks
+    (shell/sh "sync" "-f" (.getParent (disk/data (disks node))))))
 
 (defn join!
   "Starts the node on an empty disk as a server that waits to be taken into the cluster."

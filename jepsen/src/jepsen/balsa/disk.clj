@@ -5,6 +5,10 @@
   (:import (io.balsa.tools.faults LoopDisk)
            (java.io File IOException)))
 
+(def faults
+  "The faults that need these disks."
+  #{:power :power-held})
+
 (defn close!
   "Leaves nothing behind but the files."
   [disks]
@@ -36,12 +40,12 @@
     (catch IOException _ true)))
 
 (defn cut-power!
-  "The power of all disks fails at once. Their servers must be killed next. Returns the nodes of which it is shown."
+  "The power of these disks fails at once. Their servers must be killed next. Returns the nodes of which it is shown."
   [disks]
   (LoopDisk/cutPower (vec (vals disks)))
   (mapv key (filter (comp dark? val) disks)))
 
 (defn restore-power!
-  "The disks are there again, with what had been flushed. No server may run."
+  "The disks are there again, with what had been flushed. Their servers may not run."
   [disks]
   (run! LoopDisk/.restorePower (vals disks)))

@@ -12,7 +12,7 @@
 (defn- expects-leader-change?
   "Returns whether one of the test's faults can depose a leader. Some need a majority without the leader."
   [{:keys [faults nodes]}]
-  (some (cond-> #{:kill :kill-all :quorum :restart :transfer :power :lag}
+  (some (cond-> #{:kill :kill-all :quorum :restart :transfer :power :power-held :lag}
           (< 2 (count nodes)) (conj :pause :stale-leader :partition :hung-disk))
         (keys faults)))
 
@@ -48,10 +48,12 @@
         why (cond
               (not-every? #(contains? by-kind %) (keys (:faults test))) "a kind of fault was never confirmed"
               (some nil? required) "the leader never changed"
+              (< (count successes) (:successes-min test 0)) (str "fewer than " (:successes-min test) " operations succeeded")
               (seq required) (lacking-service (remove (comp :final? :invoked) successes)
                                               (apply max (map :index required))))]
     (cond-> {:valid? (if why :unknown true)
              :successes (count successes)
              :faults (count faults)
+             :by-fault (into (sorted-map) (for [kind (keys (:faults test))] [kind (count (by-kind kind))]))
              :leader-changes (count changes)}
       why (assoc :why why))))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults, --flush-delay or
-  --flush-stalls use it, because it needs a C compiler."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. A run uses it only if it is needed?, because
+  that takes a C compiler."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)
@@ -11,6 +11,11 @@
 (def faults
   "The faults that affect flushes."
   #{:slow-disk :hung-disk})
+
+(defn needed?
+  "Returns whether a test with these options and names of faults changes any flush."
+  [{:keys [flush-delay flush-stalls]} fault-names]
+  (or flush-delay flush-stalls (some (conj faults :power-held) fault-names)))
 
 (def ^:private stall
   "Long enough for the followers to overtake their leader, but too short for it to fall silent."

@@ -1,57 +1,150 @@
-(ns jepsen.balsa.client-register
-  "The register workload through the Java client. Each thread has its own client, so that no calls are batched."
+(ns jepsen.balsa.java-client
+  "Runs a key workload through the Java client with its defaults. The threads share a few clients, which batch their calls."
   (:require [jepsen.balsa.app.base :as base]
+            [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
-            [jepsen.balsa.register :as register])
-  (:import (io.balsa.client BalsaClient CallOption KeyValue PreconditionFailedException)
+            [jepsen.balsa.net.balancer :as balancer])
+  (:import (io.balsa.client BalsaClient CallOption KeyValue ListQuery PreconditionFailedException Txn TxnCondition
+                            TxnOperation TxnResult)
            (java.lang AutoCloseable)
            (java.time Duration)))
 
+(def ^:private default-deadline-ms 5000)
+(def ^:private threads-per-client 5)
+(def ^:private batches-min 10)
+
 (defn- deadline
-  "Returns the call options with the current timeout."
+  "Returns the call options: none, unless the harness allows more time than the client's default."
   ^"[Lio.balsa.client.CallOption;" []
-  (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*))))
+  (if (< default-deadline-ms kv/*timeout-ms*)
+    (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*)))
+    (base/options)))
+
+(defn- item
+  "Returns a key as the HTTP API describes it."
+  [^KeyValue found]
+  {:key (.text (.key found)), :value (.valueText found), :modRevision (.modRevision found)})
 
 (defn- read!
-  "Returns the result of a :get call."
+  "Returns the result of a :get call. The client reports the key's revision, but not the store's."
   [^BalsaClient balsa {:keys [^String key]}]
-  (if-let [^KeyValue item (.orElse (.get balsa key (deadline)) nil)]
-    {:found (.valueText item), :version (.version item)
-     :create-revision (.createRevision item), :mod-revision (.modRevision item)}
-    {:found nil}))
+  (if-let [^KeyValue found (.orElse (.get balsa key (deadline)) nil)]
+    {:found (.valueText found), :version (.version found), :create-revision (.createRevision found)
+     :mod-revision (.modRevision found), :revision (.modRevision found), :key-revision? true}
+    {:found nil, :revision 0, :key-revision? true}))
 
 (defn- write!
   "Returns the result of a :put call."
-  [^BalsaClient balsa {:keys [^String key ^String value if-match]}]
+  [^BalsaClient balsa {:keys [^String key ^String value if-match if-none-match]}]
   (try
-    (let [put (if if-match
-                (.compareAndSet balsa key value (long if-match) (deadline))
-                (.put balsa key value (deadline)))]
-      {:version (.version put), :create-revision (.createRevision put), :mod-revision (.modRevision put)})
+    (let [put (cond
+                if-match (.compareAndSet balsa key value (long if-match) (deadline))
+                if-none-match (.create balsa key value (deadline))
+                :else (.put balsa key value (deadline)))]
+      {:version (.version put), :create-revision (.createRevision put)
+       :mod-revision (.modRevision put), :revision (.modRevision put)})
     (catch PreconditionFailedException conflict
-      {:conflict true, :mod-revision (.modRevision conflict)})))
+      {:conflict true, :mod-revision (.modRevision conflict), :revision (.modRevision conflict), :key-revision? true})))
 
-(defn- call!
-  "Makes a call of jepsen.balsa.kv. The client reports the key's revision, but not the store's."
+(defn- append!
+  "Returns the result of an :append call."
+  [^BalsaClient balsa {:keys [^String prefix ^String value]}]
+  (let [appended (.append balsa prefix value (deadline))]
+    {:key (.text (.key appended)), :revision (.revision appended)}))
+
+(defn- list!
+  "Returns the result of a :page call, which has no revision."
+  [^BalsaClient balsa {:keys [^String prefix limit after]}]
+  (let [page (.listPage balsa (-> (ListQuery/prefix prefix) (.withPageSize (int limit)) (.from after)) (deadline))]
+    {:items (mapv item (.items page)), :cursor (.cursor page)}))
+
+(defn- operations
+  "Converts a branch of a transaction from the form of the HTTP API."
+  ^"[Lio.balsa.client.TxnOperation;" [branch]
+  (into-array TxnOperation (for [[kind {:keys [^String key ^String value by]}] (map first branch)]
+                             (case kind
+                               :get (Txn/get key)
+                               :put (Txn/put key value)
+                               :delete (Txn/delete key)
+                               :incr (Txn/increment key (long by))))))
+
+(defn- commit!
+  "Returns the result of a :txn call. Only its reads have :results."
+  [^BalsaClient balsa {:keys [then else], conditions :if}]
+  (let [txn (-> (Txn/when (into-array TxnCondition (for [{:keys [^String key modRevision]} conditions]
+                                                     (Txn/modRevision key (long modRevision)))))
+                (.then (operations then))
+                (.otherwise (operations else)))
+        ^TxnResult result (.commit balsa txn (deadline))]
+    {:succeeded (.succeeded result)
+     :revision (.revision result)
+     :results (vec (map-indexed #(when (:get %2) (some-> (.get result (int %1)) (.orElse nil) item))
+                                (if (.succeeded result) then else)))}))
+
+(defn call!
+  "Makes a call of jepsen.balsa.kv."
   [balsa call]
-  (base/outcome #(let [result (case (:f call) :get (read! balsa call), :put (write! balsa call))]
-                   (assoc result :type :ok, :revision (:mod-revision result 0), :key-revision? true))))
+  (let [make! (case (:f call) :get read!, :put write!, :append append!, :page list!, :txn commit!)]
+    (base/outcome #(assoc (make! balsa call) :type :ok))))
 
-(defrecord JavaClient [balsa]
+(defn- connect
+  "Returns a new client as :balsa, and with --via proxy its :balancer."
+  [{:keys [nginx-url nodes via] :as test}]
+  (let [urls (map #(db/client-url test %) nodes)
+        balancer (when (= "proxy" via) (balancer/open urls))]
+    {:balancer balancer
+     :balsa (base/connect {:urls (if-let [url (:url balancer nginx-url)] [url] urls)
+                           :without-sessions (:without-sessions test)})}))
+
+(defn- join!
+  "Returns a client that has room for another thread, or else a new one. Its :threads are counted."
+  [pool sharing test]
+  (locking pool
+    (let [shared (or (some #(when (< 0 @(:threads %) sharing) %) @pool)
+                     (peek (swap! pool conj (assoc (connect test) :threads (atom 0)))))]
+      (swap! (:threads shared) inc)
+      shared)))
+
+(defn- await-beat
+  "Waits for the next moment at which all threads start their operations. Otherwise their calls would rarely meet."
+  [{:keys [concurrency rate]}]
+  (let [beat-ms (max 1 (quot (* 500 concurrency) rate))]
+    (Thread/sleep (long (- beat-ms (mod (quot (history/now) 1000000) beat-ms))))))
+
+(defrecord JavaClient [inner pool sharing shared]
   client/Client
   (open! [this test node]
-    (assoc this :balsa (base/connect {:url (client/server test node), :consistency "LINEARIZABLE"
-                                      :without-sessions (:without-sessions test)})))
+    (let [shared (join! pool sharing test)]
+      (assoc this :shared shared :inner (client/open! inner (assoc test :java (partial call! (:balsa shared))) node))))
 
   (invoke! [_ test op]
-    (client/invoke! (register/->RegisterClient (partial call! balsa)) test op))
+    (when (< 1 sharing)
+      (await-beat test))
+    (client/invoke! inner test op))
 
   AutoCloseable
   (close [_]
-    (BalsaClient/.close balsa)))
+    (locking pool
+      (when (zero? (swap! (:threads shared) dec))
+        (BalsaClient/.close (:balsa shared))
+        (some-> (:balancer shared) balancer/close!)))))
 
-(defn workload
-  "Returns the workload."
-  [opts]
-  (assoc (register/workload opts) :client (->JavaClient nil)))
+(defn check-batches
+  "Counts the batches that the servers reported. Unknown if they were too few, although enough threads shared a client."
+  [{:keys [concurrency]} history]
+  (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
+        batches (reduce + (map (comp :value peek) (vals by-process)))]
+    (checker/verdict (or (<= batches-min batches) (< concurrency threads-per-client)) {:count batches} {})))
+
+(defn unshared
+  "Returns the workload with a Java client for each thread, so that no calls are batched."
+  [workload]
+  (update workload :client #(->JavaClient % (atom []) 1 nil)))
+
+(defn shared
+  "Returns the workload with Java clients that its threads share."
+  [workload]
+  (assoc workload :client (->JavaClient (:client workload) (atom []) threads-per-client nil), :count-batches? true))

@@ -218,7 +218,7 @@
   :cursor, which continues."
   ([server prefix limit] (page server prefix limit nil))
   ([server prefix limit cursor]
-   (call! server {:f :page, :prefix prefix}
+   (call! server {:f :page, :prefix prefix, :limit limit, :after cursor}
           #(exchange! "GET"
                       (str server "/v1/kv?limit=" limit "&timeout=" *timeout-ms* "ms&prefix="
                            (URLEncoder/encode ^String prefix "UTF-8")

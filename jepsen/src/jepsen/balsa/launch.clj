@@ -10,6 +10,7 @@
             [jepsen.balsa.net :as net])
   (:import (io.balsa.process Ports)
            (io.balsa.testkit ServerProcess)
+           (java.io File)
            (java.nio.file Files)
            (java.nio.file.attribute PosixFilePermissions)))
 
@@ -19,17 +20,18 @@
 
 (defn data-dir
   "Where the node keeps its log and state."
-  [{:keys [dir disks]} node]
+  ^File [{:keys [dir disks]} node]
   (if disks
     (disk/data (disks node))
     (io/file dir "data" node)))
 
-(defn- unreachable-url!
-  "Returns a URL at which nothing listens, for the server at this address to advertise."
-  [address]
-  (let [advertised (str "127.0.0.1:" (Ports/free))]
-    (swap! kv/real-addresses assoc advertised address)
-    (str "http://" advertised)))
+(defn- advertisement!
+  "Returns the arguments with which the server at this address advertises its relay. Behind a proxy, it advertises a URL at
+  which nothing listens."
+  [{:keys [relays via]} node address]
+  (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]
+    (swap! kv/real-addresses assoc (subs url (count "http://")) address)
+    ["--advertise-http" url]))
 
 (defn- authentication!
   "Writes the test's operator token, if it has one, and returns the arguments that enable authentication."
@@ -42,7 +44,7 @@
 
 (defn server
   "A node's place on disk and on the network; the process is not started yet."
-  ^ServerProcess [{:keys [dir etcd-ports faults flush-delay flush-stalls server-args via] :as test} net node arguments]
+  ^ServerProcess [{:keys [dir etcd-ports faults server-args] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
         java (cond->> (jvm/command test)
                (:clock faults) (clock/command test node))
@@ -53,7 +55,7 @@
                            "--cluster-id" "jepsen"
                            "--log-map-gb" "2"
                            "--state-map-gb" "2"]
-                          (when (#{"proxy" "nginx"} via) ["--advertise-http" (unreachable-url! (str host ":" http))])
+                          (advertisement! test node (str host ":" http))
                           frequent-compaction
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           (authentication! test node)
@@ -61,7 +63,7 @@
                           server-args)
         process (ServerProcess. node http (net/command net node java) arguments
                                 (.toPath (io/file dir (str node ".log"))))]
-    (when (or flush-delay flush-stalls (some flushes/faults (keys faults)))
+    (when (flushes/needed? test (keys faults))
       (.useDisk process (flushes/disk test node)))
     process))
 

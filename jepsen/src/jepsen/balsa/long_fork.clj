@@ -4,7 +4,6 @@
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
-            [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.random :as random]
@@ -25,7 +24,7 @@
 (defrecord LongForkClient [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ _test {[group member] :value, :as op}]
     (case (:f op)

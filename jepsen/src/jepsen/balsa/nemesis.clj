@@ -6,10 +6,9 @@
   :proof is what shows that it happened; without, nobody knows what the run has shown."
   (:require [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
-            [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
-            [jepsen.balsa.disk :as disk]
             [jepsen.balsa.net :as net]
+            [jepsen.balsa.net.balancer :as balancer]
             [jepsen.balsa.random :as random]
             [jepsen.balsa.signals :as signals])
   (:import (java.io IOException)
@@ -31,10 +30,19 @@
    :transfer [:transfer-leadership]
    :clock [:turn-clocks :correct-clocks]
    :power [:cut-power :start]
+   :power-held [:cut-power-of-held-disks :start]
+   :damage [:damage-files :repair-files]
    :lag [:restart-lagging-first]
    :snapshot [:leave-behind :catch-up]
    :member [:remove-member :add-member]
-   :wipe [:wipe-disk :refill-disk]})
+   :wipe [:wipe-disk :refill-disk]
+   :backup [:take-backup]
+   :compact [:compact-history]
+   :lost-responses [:lose-responses :deliver-responses]})
+
+(def background
+  "The faults that leave the servers healthy, and so run beside any number of others."
+  #{:backup :compact :lost-responses})
 
 (defn targets
   "The nodes that a fault is aimed at: the leader, a minority, a majority, or any one. Only such as run."
@@ -106,8 +114,7 @@
     (assoc done :await #(do (Thread/sleep (long no-quorum-ms)) proof))))
 
 (defmethod invoke! :start [test op]
-  (let [away (map first (vals @(get-in test [:db :away])))]
-    (run! #(db/start! test %) (remove (set away) (:nodes test))))
+  (run! #(db/start! test %) (remove (db/away test) (:nodes test)))
   op)
 
 (defmethod invoke! :pause [test op]
@@ -150,6 +157,7 @@
         [shape cuts] (if (:at-leader? op)
                        [:leader-alone (net/isolate leader (:nodes test))]
                        (net/partition-of test leader))]
+    (more test :held-back (net/held-back (net-of test))) ; What earlier faults held back proves nothing.
     (doseq [[from to] cuts]
       (net/cut! (net-of test) from to))
     (assoc op :value [shape (vec (sort cuts))])))
@@ -195,13 +203,12 @@
     (run! #(clock/turn! test % clock/right) (:nodes test))
     (assoc op :proof off)))
 
-(defmethod invoke! :cut-power [test op]
-  (let [nodes (:nodes test)
-        ;; Unlike in a real power cut, the servers briefly outlive their disks.
-        dark (crashes/ignoring test (fn []
-                                      (let [dark (disk/cut-power! (:disks test))]
-                                        (swap! (get-in test [:db :down]) into nodes)
-                                        (run! #(db/kill! test %) nodes)
-                                        dark)))]
-    (disk/restore-power! (:disks test))
-    (assoc op :value nodes :proof (zipmap dark (repeat :nothing-written)))))
+(def ^:private lost-share 1/20)
+
+(defmethod invoke! :lose-responses [{:keys [relays]} op]
+  (run! #(balancer/lose-responses! % lost-share) (vals relays))
+  op)
+
+(defmethod invoke! :deliver-responses [{:keys [relays] :as test} op]
+  (let [lost (more test :lost (reduce + (map #(balancer/lose-responses! % 0) (vals relays))))]
+    (assoc op :value (str lost " lost") :proof (when (pos? lost) {:lost lost}))))

@@ -15,6 +15,12 @@
   (delayed [net] "How often something came later since the run began.")
   (close! [net] "Leaves nothing behind."))
 
+(defn url
+  "Returns the URL of a node's HTTP API."
+  [net node]
+  (let [{:keys [host http]} (address net node)]
+    (str "http://" host ":" http)))
+
 (defn- between
   "Cuts in both directions between each of these nodes and each of those."
   [these those]

@@ -4,6 +4,7 @@
             [clojure.java.shell :as shell]
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
+            [jepsen.balsa.disk :as disk]
             [jepsen.balsa.flushes :as flushes]))
 
 (defn- root?
@@ -24,7 +25,7 @@
 
 (defn obstacle
   "Why a test with this network and these faults cannot run here; nil when it can."
-  [{:keys [etcd flush-delay flush-stalls net nemesis via]}]
+  [{:keys [etcd net nemesis via] :as opts}]
   (let [fault? (set nemesis)]
     (cond
       (and (= "netns" net) (not (and (root?) (commands? "ip" "nft"))))
@@ -36,14 +37,18 @@
       (and etcd (not= "netns" net))
       "etcd needs --net netns, because its members must all use the same peer addresses"
 
+      (and etcd (some #{:backup :damage} nemesis))
+      "backups and damaged files are available only for Balsa"
+
       (and (= "netns" net) (fault? :slow))
       "links are slow by proxies only"
 
       (and (fault? :clock) (not (clock/library)))
       "clocks are turned by libfaketime (Debian: faketime)"
 
-      (and (fault? :power) (not (and (root?) (commands? "losetup" "mkfs.ext4" "perl") (loop-devices?))))
+      (and (some disk/faults nemesis)
+           (not (and (root?) (commands? "losetup" "mkfs.ext4" "perl") (loop-devices?))))
       "the power of disks fails for root only, with losetup, mkfs.ext4, perl and a free loop device"
 
-      (or flush-delay flush-stalls (some flushes/faults nemesis))
+      (flushes/needed? opts nemesis)
       (if etcd "slow and hung disks are available only for Balsa" (flushes/unavailable)))))

@@ -22,7 +22,7 @@
     (cond-> (if (= :start f) "start the stopped servers" (words f))
       (seq detail) (str ": " detail))))
 
-(def ^:private linearizable-workloads #{"register" "batch" "lease-read" "member" "etcd-register"})
+(def ^:private linearizable-workloads #{"register" "client-register" "batch" "lease-read" "member" "etcd-register"})
 
 (defn- counted
   "Returns a number with its noun."
@@ -42,6 +42,16 @@
            false (str "INVALID: " subject " fails these checks: " checks)
            (str "Unknown: " subject " leaves these checks inconclusive: " checks))
          " (--seed " seed ").")))
+
+(defn counts
+  "Returns sentences that state how often each fault took effect, and how many calls had no result or were batched."
+  [{:keys [batches], {:keys [by-fault]} :evidence, {{:keys [ok fail info]} :calls} :errors}]
+  (cond-> []
+    (seq by-fault) (conj (str "Faults that took effect: "
+                              (str/join ", " (for [[kind n] by-fault] (str (name kind) " " n))) "."))
+    (pos? (+ ok fail info)) (conj (str "Calls without a result: " (+ fail info) " of " (+ ok fail info)
+                                       " (" fail " not applied, " info " with an unknown outcome)."))
+    batches (conj (str "Batches served: at least " (:count batches) "."))))
 
 (defn judged
   "Returns a sentence that states how many periods the liveness and attribution checkers judged."

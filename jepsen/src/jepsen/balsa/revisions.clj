@@ -13,9 +13,9 @@
     false))
 
 (defn check-calls
-  "Judges calls."
+  "Judges the calls that report the store's current revision."
   [calls]
-  (let [answered (filter #(and (= :ok (:type %)) (:revision %) (not= "stale" (:asked %))) calls)
+  (let [answered (filter #(and (= :ok (:type %)) (:revision %) (not (:key-revision? %)) (not= "stale" (:asked %))) calls)
         newest (fn [a b] (if (and a (<= (:revision b) (:revision a))) a b))]
     (loop [asked (sort-by :start answered), done (sort-by :end answered), known nil]
       (if-let [{:keys [start revision] :as call} (first asked)]

@@ -16,7 +16,7 @@
   (try
     (f op)
     (catch Throwable failure
-      (assoc op :error (str failure)))))
+      (merge op {:error (str failure)} (select-keys (ex-data failure) [:anomaly?])))))
 
 (defn- apply!
   "Records a step of a fault, does it, and records what it did. Steps are done one at a time; where one has an :await, a
@@ -50,7 +50,7 @@
 (defn- lasting-number
   "Returns how many lasting rounds of the fault precede this one, or nil if it is a short one. A lasting fault runs alone."
   [{:keys [lasting]} fault round]
-  (when (and (even? round) (or lasting (flushes/faults fault)))
+  (when (and (even? round) (or lasting (flushes/faults fault)) (not (nemesis/background fault)))
     (quot round 2)))
 
 (defn- at-leader?
@@ -60,8 +60,8 @@
        (empty? (evidence/leader-changes @history))))
 
 (defn run-fault!
-  "Begins and ends one kind of fault, again and again, until (running?) is false. Two kinds at most are on at a time, and
-  neither makes room for a third one before clients are served."
+  "Begins and ends one kind of fault, again and again, until (running?) is false. Apart from background faults, two kinds at
+  most are on at a time, and neither makes room for a third one before clients are served."
   [{:keys [db] :as test} fault running?]
   (let [[begin end] (nemesis/faults fault)
         ^Semaphore room (:room db)
@@ -73,14 +73,15 @@
     (doseq [round (range) :while (running?)
             :let [lasting (when end (lasting-number test fault round))
                   ;; Brief cuts would heal a concurrent partition.
-                  permits (int (if (or lasting (= :brief-cuts fault)) 2 1))
+                  permits (int (cond (nemesis/background fault) 0, (or lasting (= :brief-cuts fault)) 2, :else 1))
                   ;; These need a whole cluster, so they begin alone. Another fault may then overlap them.
-                  start-permits (int (if (#{:member :wipe} fault) 2 permits))]]
-      (.acquire room start-permits)
+                  start-permits (int (if (#{:member :wipe :damage :lag :snapshot} fault) 2 permits))]]
+      (when (pos? start-permits) ; A fair semaphore would queue even a request for nothing.
+        (.acquire room start-permits))
       (let [refused? (try
                        (when-let [begun (try
                                           (when (running?)
-                                            (apply! test fault (cond-> {:f begin}
+                                            (apply! test fault (cond-> {:f begin, :round round}
                                                                  lasting (assoc :lasting lasting)
                                                                  (at-leader? test lasting) (assoc :at-leader? true))))
                                           (finally (.release room (int (- start-permits permits)))))]
@@ -89,7 +90,8 @@
                              (when-not refused?
                                (if lasting (wait! lasting-ms lasting-ms) (wait! 1500 5000)))
                              (apply! test fault {:f end}))
-                           (await-service test running?)
+                           (when (pos? permits)
+                             (await-service test running?))
                            refused?))
                        (finally (.release room permits)))]
         (if refused?

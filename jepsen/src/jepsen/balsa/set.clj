@@ -28,10 +28,10 @@
   (when-not (str/blank? value)
     (map parse-long (str/split value #" "))))
 
-(defrecord SetClient [server backed-up?]
+(defrecord SetClient [server url backed-up?]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node) :url (db/url test node)))
 
   (invoke! [_ _test {:keys [f value] :as op}]
     (case f
@@ -42,7 +42,7 @@
                 (assoc op :type (if (:conflict written) :fail :ok)))
       :read (let [[s] value
                   alone-prefix (str "set" s "-")
-                  saved (when (:backup? op) (backup/take! server))
+                  saved (when (:backup? op) (backup/take! url))
                   alone (map parse-long (vals (if saved
                                                 (filter #(str/starts-with? (key %) alone-prefix) saved)
                                                 (kv/scan server alone-prefix))))
@@ -107,7 +107,7 @@
   [{:keys [nodes]}]
   (let [element (atom 0)
         backed-up? (atom false)]
-    {:client (->SetClient nil backed-up?)
+    {:client (->SetClient nil nil backed-up?)
      :generator (generator element backed-up?)
      :enough check-backups
      :checker (checker/compose {:set check-set, :backups check-backups, :linearizable linearizable/checker})

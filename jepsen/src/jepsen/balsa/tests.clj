@@ -6,12 +6,12 @@
             [jepsen.balsa.append :as append]
             [jepsen.balsa.bank :as bank]
             [jepsen.balsa.batch :as batch]
-            [jepsen.balsa.client-register :as client-register]
             [jepsen.balsa.core :as core]
             [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.expiry :as expiry]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.idempotency :as idempotency]
+            [jepsen.balsa.java-client :as java-client]
             [jepsen.balsa.lease :as lease]
             [jepsen.balsa.lock :as lock]
             [jepsen.balsa.long-fork :as long-fork]
@@ -41,7 +41,7 @@
     "cache" cache/workload
     "client-election" (partial client-lock/workload :election)
     "client-lock" (partial client-lock/workload :lock)
-    "client-register" client-register/workload
+    "client-register" (comp java-client/unshared register/workload)
     "election" lock/election
     "history" past/workload
     "idempotency" idempotency/workload
@@ -58,6 +58,35 @@
     "stale" stale/workload
     "txn" txn/workload
     "watch" watch/workload}))
+
+(def key-workloads
+  "The workloads that can run through the Java client."
+  ["append" "bank" "long-fork" "member" "queue" "register" "set" "txn"])
+
+(defn java?
+  "Whether these options run a key workload through the Java client."
+  [{:keys [client-kind workload]}]
+  (or (= "java" client-kind) (= "client-register" workload)))
+
+(defn unfit
+  "Returns why a fault does not suit these options, or nil."
+  [{:keys [net nodes workload] :as opts} fault]
+  (case fault
+    :slow (when (= "netns" net) "needs --net proxies")
+    :lost-responses (when-not (java? opts) "needs --client java")
+    :compact (when (or (= "history" workload) (etcd/workloads workload)) "would delete the history that this workload reads")
+    (:damage :wipe) (when (< nodes 3) "needs at least three servers")
+    nil))
+
+(def fault-groups
+  "The names that stand for several faults, of which a run takes those that suit it."
+  {:all (keys nemesis/faults), :operator [:backup :compact :transfer]})
+
+(defn with-groups-expanded
+  "Replaces each group in the options' :nemesis with its faults."
+  [opts]
+  (let [expanded (fn [fault] (if-let [group (fault-groups fault)] (sort (remove #(unfit opts %) group)) [fault]))]
+    (assoc opts :faults-name (map name (:nemesis opts)), :nemesis (distinct (mapcat expanded (:nemesis opts))))))
 
 (def main-matrix
   "What test-main runs: the main workloads with the faults most likely to break them, and other options."
@@ -93,7 +122,8 @@
          ["semaphore" [:pause :partition]]
          ["read-write-lock" [:pause :partition]]
          ["client-election" [:kill :partition]]
-         ["client-register" [:kill :partition]]
+         ["register" [:kill :lost-responses] {:client-kind "java"}]
+         ["register" [:damage :power-held]]
          ["cache" [:kill :partition] {:via "proxy"}]
          ["jetcd-election" [:partition]]
          ["jetcd-watch" [:quorum]]]))
@@ -107,10 +137,6 @@
   "The workloads that use the Java client's recipes."
   ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
 
-(def proxied
-  "The workloads that can run behind each proxy of --via."
-  {"proxy" recipes, "nginx" (conj recipes "client-register")})
-
 (def recipe-matrix
   "What test-recipes runs."
   (for [workload recipes, via ["direct" "proxy"]]
@@ -120,26 +146,42 @@
   "The server's."
   (.getCanonicalPath (io/file "../kv-server/target/kv-server.jar")))
 
+(defn- workload-of
+  "Returns the workload for these options."
+  [{:keys [client-kind workload] :as opts}]
+  (cond-> ((workloads workload) opts)
+    (and (= "java" client-kind) (some #{workload} key-workloads)) java-client/shared))
+
+(defn- limits
+  "Returns how much a key workload must achieve, and how long a run with many faults may take until each has had an effect."
+  [{:keys [faults rate time-limit workload]}]
+  (cond-> {}
+    (some #{workload} key-workloads) (assoc :successes-min (quot (* time-limit (min rate 200)) 20))
+    (< 4 (count faults)) (assoc :more-time (* 30 (count faults)))))
+
 (defn prepare
   "A test out of the options: its workload, its nodes and a directory of its own."
-  [{:keys [workload nemesis nodes seed via] :as opts}]
+  [{:keys [workload nemesis faults-name client-kind nodes seed via] :as opts}]
   (let [opts (assoc opts
                     :jar (:jar opts jar)
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))
-        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy" "nginx"} [via])
+        run-name (str/join "-" (concat [workload] (or faults-name (map name nemesis))
+                                       (filter #{"java" "proxy" "nginx"} [client-kind via])
                                        (when (:etcd opts) ["reference"])))
         time (.format (LocalDateTime/now) (DateTimeFormatter/ofPattern "yyyyMMdd'T'HHmmss.SSS"))]
     (merge opts
            {:dir (.getAbsoluteFile (io/file "store" run-name time))}
-           ((workloads workload) opts))))
+           (workload-of opts)
+           (limits opts)
+           (select-keys opts [:more-time]))))
 
 (defn stored
   "The test whose run has left this directory."
   [dir]
-  (let [{:keys [workload] :as test} (edn/read-string (slurp (io/file dir "test.edn")))]
-    (merge ((workloads workload) test) test {:dir dir})))
+  (let [test (edn/read-string (slurp (io/file dir "test.edn")))]
+    (merge (workload-of test) test {:dir dir})))
 
 (defn analyze
   "Judges the history that a run has left in its directory once more."

@@ -38,3 +38,14 @@
               (balancer/restart! balancer)
               (is (= -1 (deref received timeout-ms nil))))))
         (finally (balancer/close! balancer))))))
+
+(deftest loses-responses-but-not-requests
+  (with-open [server (listen)]
+    (let [balancer (balancer/open [(str "http://127.0.0.1:" (.getLocalPort server))])]
+      (try
+        (with-open [client (Socket. "127.0.0.1" (.getPort (URI/create (:url balancer)))), accepted (.accept server)]
+          (is (= 0 (balancer/lose-responses! balancer 1)))
+          (is (= 1 (deref (send! client accepted 1) timeout-ms nil)))
+          (is (= -1 (deref (send! accepted client 2) timeout-ms nil)))
+          (is (= 1 (balancer/lose-responses! balancer 0))))
+        (finally (balancer/close! balancer))))))

@@ -31,7 +31,14 @@
     (is (= :unknown (verdict {} (kill {}))))
     (is (= :unknown (verdict {} [])))
     (is (= :unknown (verdict {} (conj (kill {"n1" :dead}) {:process :nemesis, :done? true, :f :start, :error "no"}))))
+    (is (= false (verdict {} (conj (kill {"n1" :dead}) {:process :nemesis, :done? true, :error "no", :anomaly? true}))))
     (is (= true (verdict {:faults {}} [])))))
+
+(deftest calls-are-counted-without-probes
+  (is (= {:ok 2, :fail 0, :info 1}
+         (:calls (checker/errors {} [{:process 1, :type :ok, :f :cas, :calls [{:type :ok} {:type :ok}]}
+                                     {:process 2, :type :info, :f :write, :calls [{:type :info}]}
+                                     {:process 3, :type :fail, :f :probe, :calls [{:type :fail}]}])))))
 
 (deftest operations-that-never-ended-are-unknown
   (let [invocation {:index 0, :process 1, :type :invoke, :f :read}]

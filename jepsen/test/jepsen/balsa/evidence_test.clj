@@ -45,7 +45,14 @@
 (deftest a-paused-leader-needs-a-successor-only-if-one-can-be-elected
   (is (= [true true :unknown] (map #(:valid? (check % [:pause] [(fault :pause) reads])) [1 2 3]))))
 
+(deftest a-fault-without-an-effect-is-listed
+  (is (= {:valid? :unknown, :by-fault {:slow 2, :clock 0}}
+         (select-keys (check 3 [:slow :clock] [(fault :slow) (fault :slow) reads]) [:valid? :by-fault]))))
+
+(deftest enough-operations-must-succeed
+  (is (= [true :unknown] (map #(:valid? (evidence/checker {:successes-min %} (apply history reads))) [10 11]))))
+
 (deftest only-successes-and-new-terms-are-counted
-  (is (= {:valid? true, :successes 10, :faults 1, :leader-changes 2}
+  (is (= {:valid? true, :successes 10, :faults 1, :by-fault {:kill 1}, :leader-changes 2}
          (check 3 [:kill] [(fault :kill) (leader 3) (leader 1) (leader 3) (leader 7)
                            reads (ops 5 :fail :read) (ops 5 :info :write) (ops 5 :ok :probe)]))))

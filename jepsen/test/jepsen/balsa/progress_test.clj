@@ -1,6 +1,6 @@
 (ns jepsen.balsa.progress-test
   "The console output of a run."
-  (:require [clojure.test :refer [are deftest]]
+  (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.progress :as progress]))
 
 (deftest faults-name-their-targets
@@ -23,3 +23,12 @@
     "stale" true "Valid" "has no anomalies"
     "set" false "INVALID" "fails these checks: workload"
     "set" :unknown "Unknown" "leaves these checks inconclusive: workload"))
+
+(deftest the-summary-counts-faults-and-calls
+  (is (= ["Faults that took effect: kill 2, power 0."
+          "Calls without a result: 3 of 10 (1 not applied, 2 with an unknown outcome)."
+          "Batches served: at least 12."]
+         (progress/counts {:evidence {:by-fault (sorted-map :power 0 :kill 2)}
+                           :errors {:calls {:ok 7, :fail 1, :info 2}}
+                           :batches {:count 12}})))
+  (is (= [] (progress/counts {:evidence {:by-fault {}}, :errors {:calls {:ok 0, :fail 0, :info 0}}}))))

@@ -18,6 +18,7 @@
     ;; Beside each other they may come in any order.
     true [(call 0 3 5 changing) (call 2 4 4 {:f :page})]
     true [(call 0 1 5 changing) (call 2 3 4 {:f :get, :asked "stale"})]
+    true [(call 0 1 5 changing) (call 2 3 4 {:f :get, :key-revision? true})]
     false [(call 0 1 5 changing) (call 2 3 4 {:f :page})]
     false [(call 0 1 5 {:f :page}) (call 2 3 5 changing)]
     false [(call 0 1 5 {:f :put}) (call 2 3 5 {:f :append})]))

@@ -10,12 +10,12 @@
   (into-array CallOption chosen))
 
 (defn connect
-  "Returns a new client. The consistency is the default for its reads."
-  ^BalsaClient [{:keys [url consistency without-sessions]}]
+  "Returns a new client for one :url or several :urls. The consistency is the default for its reads."
+  ^BalsaClient [{:keys [url urls consistency without-sessions]}]
   (-> (BalsaClient/builder)
-      (.endpoints ^"[Ljava.lang.String;" (into-array String [url]))
-      (.consistency (Consistency/valueOf consistency))
-      (.writeSessions (not without-sessions))
+      (.endpoints ^"[Ljava.lang.String;" (into-array String (or urls [url])))
+      (cond-> consistency (.consistency (Consistency/valueOf consistency))
+              without-sessions (.writeSessions false))
       .build))
 
 (defn outcome

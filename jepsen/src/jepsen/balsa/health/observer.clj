@@ -7,7 +7,8 @@
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
-            [jepsen.balsa.nemesis :as nemesis])
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.stream :as stream])
   (:import (java.io FileOutputStream IOException)
            (java.net URI)
            (java.net.http HttpClient HttpClient$Version HttpRequest HttpResponse$BodyHandlers)
@@ -56,13 +57,23 @@
 
 (def ^:private observation {:process :observer, :type :info})
 
+(defn- served-batches
+  "Returns how many batches a node has served since its start, or nil if none or its metrics are unavailable."
+  [test node]
+  (some->> (stream/lines (str (db/url test node) "/metrics") {} {:ms 500, :lines-max Long/MAX_VALUE})
+           (keep #(second (re-matches #"balsa_http_requests_seconds_count\{.*\"/v1/batch\",status=\"200\"\} (\d+)" %)))
+           first
+           parse-long))
+
 (defn- poll!
-  "Records a node's health reports until the run ends."
-  [{:keys [history] :as test} node running?]
+  "Records a node's health reports, and on request its number of batches, until the run ends."
+  [{:keys [count-batches? history] :as test} node running?]
   (while (running?)
     (let [pid (when (db/alive? test node) (.pid (db/process test node)))]
       (when-let [health (and pid (reported-health test node))]
-        (history/record! history (assoc observation :f :health :node node :pid pid :value health))))
+        (history/record! history (assoc observation :f :health :node node :pid pid :value health))
+        (when-let [batches (and count-batches? (served-batches test node))]
+          (history/record! history (assoc observation :f :batches :pid pid :value batches)))))
     (Thread/sleep (long report-interval-ms))))
 
 (defn- record-leader!

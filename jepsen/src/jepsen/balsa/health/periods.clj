@@ -7,7 +7,8 @@
     :epoch        equal for consecutive periods if the servers that are healthy in both were also healthy in between"
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.flushes :as flushes]
-            [jepsen.balsa.history :as history]))
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.nemesis :as nemesis]))
 
 (def second-nanos 1000000000)
 
@@ -43,7 +44,7 @@
   [history]
   (let [{:keys [health initial-state machine-stall]} (group-by :f (history/observations history))]
     (sort-by :time (concat initial-state
-                           (history/nemesis-ops history)
+                           (remove (comp nemesis/background :fault) (history/nemesis-ops history))
                            (map first (vals (group-by :pid health)))
                            (for [{:keys [since]} machine-stall] {:f :stall-begins, :time since})
                            machine-stall))))

@@ -10,21 +10,21 @@
   [test node]
   (first (filter #(= node (:id %)) (db/members test))))
 
-(defn- whole?
-  "Whether every node votes and has the log up to this index: only then may one lose its disk."
+(defn current?
+  "Whether every node votes and has the log up to this index."
   [test index]
   (let [members (db/members test)]
-    (and (not @(get-in test [:db :replacing?]))
-         (= (count members) (count (:nodes test)))
+    (and (= (count members) (count (:nodes test)))
          (every? #(and (= "voter" (:role %)) (<= index (:matchIndex % 0))) members))))
 
-(defn- becomes-whole?
-  "Whether every node gets the leader's current log within 15 s, which allows for a server that is still starting."
+(defn becomes-whole?
+  "Whether every node gets the leader's current log within 15 s, which allows for a server that is still starting. Only then
+  may one lose its disk."
   [test]
-  (when-let [index (:lastLogIndex (db/leader-status test))]
+  (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
       (loop []
-        (or (whole? test index)
+        (or (current? test index)
             (and (< (System/nanoTime) end)
                  (do (Thread/sleep 100) (recur))))))))
 
@@ -55,7 +55,8 @@
   "Kills the node and deletes its data."
   [test node]
   (db/kill! test node)
-  (db/delete! (launch/data-dir test node)))
+  (db/delete! (launch/data-dir test node))
+  (db/sync! test node))
 
 (defn- begin-replacement!
   "Marks the node as away. No other node loses its disk until this one votes again."

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.net.balancer
-  "A TCP load balancer between one client and the servers. Each connection goes to the next server that accepts it; there are
+  "A TCP load balancer between clients and servers. Each connection goes to the next server that accepts it; there are
   no health checks."
   (:import (java.io Closeable IOException)
            (java.net InetAddress InetSocketAddress ServerSocket Socket URI)))
@@ -19,16 +19,22 @@
   (run! Closeable/.close closing)
   (apply swap! sockets disj closing))
 
+(defn- lost?
+  "Decides at random whether to lose a response, and counts it."
+  [{:keys [loss lost]}]
+  (and (< (rand) @loss) (swap! lost inc)))
+
 (defn- pump!
-  "Copies one direction of a connection. During a cut, data and the end of the stream wait."
-  [{:keys [healed] :as balancer} ^Socket from ^Socket to]
+  "Copies one direction of a connection, and closes it at the first data that is (lose?). During a cut, data and the end of
+  the stream wait."
+  [{:keys [healed] :as balancer} ^Socket from ^Socket to lose?]
   (try
     (.setTcpNoDelay to true)
     (let [buffer (byte-array 16384)]
       (loop []
         (let [length (.read (.getInputStream from) buffer)]
           (deref @healed)
-          (when (pos? length)
+          (when (and (pos? length) (not (lose?)))
             (.write (.getOutputStream to) buffer 0 length)
             (recur)))))
     (finally (disconnect! balancer [from to]))))
@@ -48,8 +54,8 @@
   (swap! sockets conj client)
   (if-let [server (some connect urls)]
     (do (swap! sockets conj server)
-        (spawn! #(pump! balancer server client))
-        (pump! balancer client server))
+        (spawn! #(pump! balancer server client (partial lost? balancer)))
+        (pump! balancer client server (constantly false)))
     (disconnect! balancer [client])))
 
 (defn open
@@ -59,12 +65,20 @@
         balancer {:url (str "http://127.0.0.1:" (.getLocalPort listener))
                   :listener listener
                   :sockets (atom #{})
+                  :loss (atom 0)
+                  :lost (atom 0)
                   :healed (atom (deliver (promise) true))}]
     (spawn! (fn []
               (doseq [order (partition (count urls) 1 (cycle urls))
                       :let [client (.accept listener)]]
                 (spawn! #(relay! balancer client order)))))
     balancer))
+
+(defn lose-responses!
+  "From now on, closes the connection in place of this share of the responses. Returns how many were lost so far."
+  [{:keys [loss lost]} share]
+  (reset! loss share)
+  @lost)
 
 (defn cut!
   "Holds back all traffic. Connections stay open."

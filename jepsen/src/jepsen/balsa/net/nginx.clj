@@ -16,7 +16,7 @@
        "  log_format attempts '$msec $request -> $upstream_status -> $status';\n"
        "  access_log access.log attempts;\n"
        "  upstream balsa {\n"
-       (str/join (for [node nodes] (str "    server " (.getAuthority (URI/create (db/url test node))) ";\n")))
+       (str/join (for [node nodes] (str "    server " (.getAuthority (URI/create (db/client-url test node))) ";\n")))
        "  }\n"
        "  server { listen 127.0.0.1:" port "; location / { proxy_pass http://balsa; " nginx-directives "} }\n"
        "}\n"))

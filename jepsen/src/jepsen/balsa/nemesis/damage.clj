@@ -1,0 +1,83 @@
+(ns jepsen.balsa.nemesis.damage
+  "Damages a file on each server of a minority, which must quarantine its store and catch up. The guarantees exclude damage
+  that looks like a crash, so LMDB's meta pages and the contents of log/tail are left alone."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [jepsen.balsa.crashes :as crashes]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.launch :as launch]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.nemesis.members :as members]
+            [jepsen.balsa.random :as random])
+  (:import (java.io File RandomAccessFile)))
+
+(def ^:private page-bytes 4096)
+(def ^:private meta-pages 2)
+
+(def ^:private damages
+  (concat (for [file ["log/data.mdb" "state/data.mdb" "log/tail"], kind [:deleted :emptied :truncated]] [file kind])
+          (for [file ["log/data.mdb" "state/data.mdb"], kind [:bits-flipped :pages-zeroed], _ (range 2)] [file kind])))
+
+(defn- some-pages
+  "Returns the offsets of about a quarter of a file's pages, because many are unused."
+  [length]
+  (let [pages (range (* meta-pages page-bytes) length page-bytes)]
+    (take (inc (quot (count pages) 4)) (random/shuffled pages))))
+
+(defn damage!
+  "Changes a file in this way."
+  [^File file kind]
+  (if (= :deleted kind)
+    (io/delete-file file)
+    (with-open [content (RandomAccessFile. file "rw")]
+      (case kind
+        :emptied (.setLength content 0)
+        :truncated (.setLength content (quot (.length content) 2))
+        :pages-zeroed (doseq [page (some-pages (.length content))]
+                        (.seek content page)
+                        (.write content (byte-array page-bytes)))
+        :bits-flipped (doseq [page (some-pages (.length content))
+                              :let [at (+ page (random/below page-bytes))
+                                    old (do (.seek content at) (.read content))]]
+                        (.seek content at)
+                        (.write content (int (bit-flip old (random/below 8)))))))))
+
+(defn- quarantined
+  "Returns the stores that the node has quarantined."
+  [test node]
+  (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
+
+(defn- await-repair
+  "Waits until all servers are current, and deletes the quarantined stores as an operator would. Returns the proof."
+  [{:keys [db] :as test} nodes]
+  (run! #(db/status-soon test %) nodes)
+  (let [index (db/await! test "a leader" #(:lastLogIndex (db/leader-status test)))]
+    (db/await! test (str (str/join ", " nodes) " caught up") #(members/current? test (inc index))))
+  (locking db
+    (let [repaired (filterv #(seq (quarantined test %)) nodes)]
+      (run! db/delete! (mapcat #(quarantined test %) nodes))
+      (run! #(db/sync! test %) nodes)
+      (crashes/expect-corruption! test #{})
+      (swap! (:away db) dissoc :repairing)
+      (reset! (:replacing? db) false)
+      (zipmap repaired (repeat :quarantined-and-refilled)))))
+
+(defmethod nemesis/invoke! :damage-files [{:keys [db nodes] :as test} op]
+  (if (members/becomes-whole? test)
+    (let [victims (take (random/between 1 (quot (dec (count nodes)) 2)) (random/shuffled nodes))
+          chosen (mapv #(into [%] (random/one-of damages)) victims)]
+      (reset! (:replacing? db) true)
+      (run! #(db/kill! test %) victims)
+      (doseq [[node file kind] chosen]
+        (damage! (io/file (launch/data-dir test node) file) kind)
+        (db/sync! test node))
+      (crashes/expect-corruption! test (set victims))
+      (swap! (:away db) assoc :repairing [])
+      (assoc op :value chosen))
+    (assoc op :value :refused)))
+
+(defmethod nemesis/invoke! :repair-files [{:keys [db] :as test} op]
+  (if-let [nodes (seq @(:corrupt db))]
+    (do (run! #(db/start! test %) (remove (db/away test) nodes))
+        (assoc op :value (vec nodes) :await #(await-repair test nodes)))
+    op))

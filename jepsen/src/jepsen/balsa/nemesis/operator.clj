@@ -1,0 +1,50 @@
+(ns jepsen.balsa.nemesis.operator
+  "An operator's routine work, which runs beside all faults and often fails because of them."
+  (:require [jepsen.balsa.backup :as backup]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.random :as random])
+  (:import (clojure.lang ExceptionInfo)))
+
+(defn- at-any-node
+  "Returns the step that awaits (f URL) for a random node. A failed request leaves it without a proof."
+  [test op f]
+  (let [node (random/one-of (:nodes test))]
+    (assoc op :value node :await #(try
+                                    {node (f (db/url test node))}
+                                    (catch ExceptionInfo failure
+                                      (when-not (:type (ex-data failure))
+                                        (throw failure)))))))
+
+(defn back-up!
+  "Takes a backup, which must be readable and contain a key that was written just before."
+  [server]
+  (let [marker (str "operator/" (history/now))
+        _ (kv/put! server marker "")
+        saved (try
+                (backup/take! server)
+                (catch ExceptionInfo failure
+                  (throw failure))
+                (catch Exception failure
+                  (throw (ex-info (str "the backup is unreadable: " failure) {:anomaly? true}))))]
+    (when-not (contains? saved marker)
+      (throw (ex-info (str "the backup lacks the acknowledged key " marker) {:anomaly? true})))
+    :backup-verified))
+
+(defn- compact!
+  "Turns history on, writes a key, and drops all older changes."
+  [server]
+  (kv/request! server "PUT" "/v1/history" {:body {:enabled true}})
+  (let [{:keys [revision]} (kv/put! server "operator/compaction" "")
+        {:keys [oldest]} (kv/request! server "POST" "/v1/history/compact" {:body {:revision "now"}})]
+    (when (< oldest revision)
+      (throw (ex-info (str "the history begins at " oldest " after a compaction up to " revision) {:anomaly? true})))
+    (str "the history begins at " oldest)))
+
+(defmethod nemesis/invoke! :take-backup [test op]
+  (at-any-node test op back-up!))
+
+(defmethod nemesis/invoke! :compact-history [test op]
+  (at-any-node test op compact!))

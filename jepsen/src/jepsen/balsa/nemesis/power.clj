@@ -1,0 +1,60 @@
+(ns jepsen.balsa.nemesis.power
+  "Power cuts, in which disks lose everything that was not flushed. The first one of each kind hits all servers."
+  (:require [jepsen.balsa.crashes :as crashes]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.random :as random]))
+
+(def ^:private stall-ms
+  "After a flush of this duration, a server flushes in the background, and so can get ahead of its disk."
+  60)
+
+(defn- some-of
+  "Returns a random subset of the nodes that is not empty."
+  [nodes]
+  (vec (sort (take (random/between 1 (count nodes)) (random/shuffled nodes)))))
+
+(defn- cut!
+  "Cuts the power of the nodes, and restores that of their disks. Returns the nodes whose disks certainly failed."
+  [test nodes]
+  (let [disks (select-keys (:disks test) nodes)
+        ;; Unlike in a real power cut, the servers briefly outlive their disks.
+        dark (crashes/ignoring test nodes (fn []
+                                            (swap! (get-in test [:db :down]) into nodes)
+                                            (let [dark (disk/cut-power! disks)]
+                                              (run! #(db/kill! test %) nodes)
+                                              dark)))]
+    (disk/restore-power! disks)
+    dark))
+
+(defmethod nemesis/invoke! :cut-power [{:keys [nodes] :as test} {:keys [round] :as op}]
+  (let [victims (if (even? round) nodes (some-of nodes))]
+    (assoc op :value victims :proof (zipmap (cut! test victims) (repeat :nothing-written)))))
+
+(defn- hold!
+  "Blocks the flushes of the nodes for a moment, while the clients write. Returns the nodes that wait in one."
+  [test nodes]
+  (run! #(flushes/delay! test % stall-ms) nodes)
+  (Thread/sleep (long (* 5 stall-ms)))
+  (run! #(flushes/hang! test %) nodes)
+  (Thread/sleep (long (random/between 100 400)))
+  (filterv #(flushes/blocked? (.pid (db/process test %))) nodes))
+
+;; In the worst case, the held disks are those of a majority with the leader, and that majority returns first. It lacks
+;; every write of that moment, so none may have been acknowledged.
+(defmethod nemesis/invoke! :cut-power-of-held-disks [{:keys [nodes] :as test} {:keys [round] :as op}]
+  (if-let [leader (db/leader-soon test)]
+    (let [majority (vec (take (inc (quot (count nodes) 2)) (cons leader (random/shuffled (remove #{leader} nodes)))))
+          held (if (even? round) majority (some-of nodes))
+          victims (if (even? round) nodes (vec (distinct (concat [(first held)] (some-of nodes)))))
+          blocked (hold! test held)
+          dark (cut! test victims)]
+      (run! #(flushes/heal! test %) held)
+      (when (even? round)
+        (run! #(db/start! test %) (remove (db/away test) held))
+        (run! #(db/status-soon test %) (remove (db/away test) held))
+        (db/leader-soon test))
+      (assoc op :value [:held held :cut victims] :proof (zipmap (filter (set blocked) dark) (repeat :flush-lost))))
+    (assoc op :value :refused)))
