@@ -23,12 +23,13 @@
 (defn cluster
   "The servers of a test: the :net that they are on and, behind atoms, their :processes, which of them are :down since
   somebody killed them, which are :away, removed or without their disk, which have :corrupt files, and what the nemesis has
-  :counted. There is :room for two faults at a time."
+  :counted and :confirmed. There is :room for two faults at a time."
   [{:keys [nodes] :as test} net]
   (let [server (:launch test launch/initial)]
     {:net net
      :down (atom #{})
      :away (atom {})
+     :confirmed (atom #{})
      :corrupt (atom #{})
      :counted (atom {})
      :replacing? (atom false)

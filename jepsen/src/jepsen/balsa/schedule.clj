@@ -27,6 +27,8 @@
         _ (progress/log! test (progress/fault done))
         done (cond-> (dissoc done :await)
                await (attempt #(assoc % :proof (await))))]
+    (when (seq (:proof done))
+      (swap! (:confirmed db) conj fault))
     (observer/record-with-servers! test (assoc done :done? true))))
 
 (def ^:private served-between-faults
@@ -58,6 +60,13 @@
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
+
+(defn- yields?
+  "Whether a fault that has taken effect leaves its room to one that has not yet."
+  [{:keys [db faults]} fault]
+  (let [confirmed @(:confirmed db)
+        competing (set (remove nemesis/background (keys faults)))]
+    (and (< 2 (count competing)) (competing fault) (confirmed fault) (not-every? confirmed competing))))
 
 (defn run-fault!
   "Begins and ends one kind of fault, again and again, until (running?) is false. Apart from background faults, two kinds at
@@ -96,4 +105,6 @@
                        (finally (.release room permits)))]
         (if refused?
           (wait! 200 500)
-          (wait! 1500 4000))))))
+          (wait! 1500 4000))
+        (while (and (running?) (yields? test fault))
+          (wait! 100 1000))))))

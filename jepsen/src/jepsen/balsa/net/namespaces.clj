@@ -31,7 +31,8 @@
   (dialled [_ _ to]
     (let [{:keys [host raft]} (addresses to)]
       (str host ":" raft)))
-  (command [_ node command] (concat ["ip" "netns" "exec" node] command))
+  ;; Not `ip netns exec`, whose copy of the mounts would keep the other servers' disks broken after a power cut.
+  (command [_ node command] (concat ["nsenter" (str "--net=/run/netns/" node)] command))
 
   ;; Where they arrive: a packet dropped where it is sent is an error that its sender sees.
   (cut! [_ from to]
