@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a new or idle client writes when the status is slow, fails or is hidden. */
@@ -122,6 +123,18 @@ final class StatusCheckTest {
         assertThat(client.rest()).hasSize(1);
         client.advanceMillis(10);
         assertThat(client.next("/v1/batch").body).contains("put");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, 200", "600, 250"})
+    void shortDeadlineWaitsLongerThanAQuarter(int deadlineMillis, int waitMillis) {
+        assertThat(client.put("k", CallOption.deadline(Duration.ofMillis(deadlineMillis))))
+                .isNotDone();
+        client.next(STATUS);
+        client.advanceMillis(waitMillis - 10);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(10);
+        assertThat(client.next(PUT).id()).isEqualTo("1@0");
     }
 
     @ParameterizedTest

@@ -29,6 +29,9 @@ public final class StatusCheck {
     /** A round that has not ended this long after it was due is assumed to have died of an internal error. */
     private static final long STALLED_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** A write that goes ahead may need two more round trips, so a short deadline first allows for one of this length. */
+    private static final long WAIT_NANOS_MIN = Duration.ofMillis(250).toNanos();
+
     /** A write that waits for the status. */
     public interface Waiter {
         /** Continues the write. {@code error} is null unless the endpoint cannot serve it now. */
@@ -59,9 +62,10 @@ public final class StatusCheck {
         return !rounds.isEmpty() && rounds.containsKey(server);
     }
 
-    /** Starts or joins a check, which takes at most a quarter of {@code deadline}. */
+    /** Starts or joins a check, which takes at most a quarter of {@code deadline}, or up to half of a short one. */
     public void await(Endpoint server, Operation<?> write, Duration deadline, Waiter waiter) {
-        Duration wait = Duration.ofNanos(deadline.toNanos() / 4);
+        long nanos = deadline.toNanos();
+        Duration wait = Duration.ofNanos(Math.max(nanos / 4, Math.min(nanos / 2, WAIT_NANOS_MIN)));
         Round begun;
         synchronized (this) {
             Round running = rounds.get(server);
