@@ -3,14 +3,18 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.internal.call.BatchLane;
+import io.balsa.client.internal.protocol.Precondition;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which writes are sent while another is in flight. The clock is stopped, so only a response ends a write's wait. */
 final class OverlappingWritesTest {
@@ -113,6 +117,33 @@ final class OverlappingWritesTest {
         putAlone(client, 2 * BatchLane.CROWDED_CALLS);
         clock.advance(BatchLane.OVERLAP_PAUSE);
         assertOverlaps();
+    }
+
+    /** A limit on connections either closes the second one, or leaves it unanswered. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retryAtAConnectionLimitDoesNotOverlap(boolean isClosed) {
+        try (ScriptedCalls scripted = ScriptedCalls.warm(true)) {
+            CallOptions options = scripted.calls.options();
+            var call = KeyCalls.put("put", Key.of("first"), new byte[1], Precondition.NONE, options);
+            var first = CompletableFuture.runAsync(() -> scripted.calls.await(call));
+            List<ScriptedCalls.Sent> sent = new ArrayList<>();
+            Await.until(() -> sent.addAll(scripted.rest()));
+            var second = scripted.put("second", CallOption.deadline(Duration.ofSeconds(1)));
+            Await.until(() -> sent.addAll(scripted.rest()));
+            if (isClosed) {
+                sent.get(1).respond(FakeServer.Response.drop());
+            }
+
+            scripted.advanceMillis(600);
+            assertThat(scripted.rest()).isEmpty();
+
+            sent.get(0).respond(FakeServer.Response.written(2));
+            first.join();
+            Await.until(() -> sent.addAll(scripted.rest()));
+            sent.get(2).respond(FakeServer.Response.written(3));
+            assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+        }
     }
 
     private static void putAlone(BalsaClient writer, int count) {

@@ -41,7 +41,7 @@ public final class BatchLane {
     /** After more than two calls were open at once, this many calls do not overlap. */
     public static final int CROWDED_CALLS = 16;
 
-    /** How long writes do not overlap after a failure, which a limit on connections may have caused. */
+    /** How long writes do not overlap after a failure or timeout, which a limit on connections may have caused. */
     public static final Duration OVERLAP_PAUSE = Duration.ofMinutes(1);
 
     /** A larger write does not overlap another, because they could compete for a slow link. */
@@ -265,7 +265,7 @@ public final class BatchLane {
     private void sendAlone(BatchedExchange exchange, Slot slot) {
         HttpTransport.Exchange request =
                 transport.open(endpoint, exchange.operation.request().get());
-        if (!exchange.assignRequest(request, new SentAlone(request, slot))) {
+        if (!exchange.assignRequest(request, new SentAlone(this, request, slot))) {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
@@ -279,12 +279,14 @@ public final class BatchLane {
         request.start();
     }
 
-    private record SentAlone(HttpTransport.Exchange request, Slot slot) implements BatchedExchange.Carrier {
+    private record SentAlone(BatchLane lane, HttpTransport.Exchange request, Slot slot)
+            implements BatchedExchange.Carrier {
         @Override
         public void abandoned() {} // The operation aborts its own request.
 
         @Override
         public void markOverdue() {
+            lane.pauseOverlaps(); // A proxy at its limit may queue the connection instead of closing it.
             request.markOverdue();
             slot.release();
         }
