@@ -31,7 +31,7 @@ class Rejected(Exception):
 
 
 class Lost(Exception):
-    """The lease no longer holds the lock or its position in the queue."""
+    """The term cannot continue, usually because its lease no longer holds the lock or its position in the queue."""
 
 
 def now():
@@ -47,11 +47,19 @@ class Cluster:
         self.token_file = os.environ.get("BALSA_TOKEN_FILE")
         self.tls = ssl.create_default_context(cafile=os.environ.get("BALSA_CACERT"))
         self.current = 0
+        self.uuid = None  # The first cluster that serves a request. Servers of any other cluster are skipped.
+        self.revision = None
+
+    def idempotency_headers(self):
+        """Returns the headers that all attempts of one write must share. Needs a recent response."""
+        return {"Idempotency-Key": str(uuid.uuid4()), "Idempotency-Since": self.revision}
 
     def call(self, method, path, body=None, headers=None, wait=0):
         """Returns the JSON response. `wait` is the time for which the server may delay it."""
         # With Raft-Forward, every server accepts writes, and none redirects.
         headers = {"Raft-Forward": "true", **(headers or {})}
+        if self.uuid:
+            headers["Raft-Cluster"] = self.uuid
         if self.token_file:
             headers["Authorization"] = "Bearer " + Path(self.token_file).read_text().strip()
         deadline = now() + TTL / 3
@@ -59,12 +67,12 @@ class Cluster:
             server = self.current
             try:
                 status, reply = self._send(self.urls[server], method, path, body, headers, wait + TTL / 8)
-                if status < 300 or reply.get("code") == "lock_held":
+                if status < 300 or reply.get("code") in ("lock_held", "not_held"):
                     return reply
                 error = f"{status} {reply.get('code')}: {reply.get('detail')}"
-                if reply.get("code") in ("lease_not_found", "fence_lost"):
+                if reply.get("code") in ("lease_not_found", "fence_lost", "idempotency_key_forgotten"):
                     raise Lost(error)
-                if 400 <= status < 500 and status not in (408, 429):
+                if 400 <= status < 500 and status not in (408, 421, 429):
                     raise Rejected(error)
             except (OSError, http.client.HTTPException, json.JSONDecodeError) as failure:
                 error = repr(failure)
@@ -82,6 +90,9 @@ class Cluster:
         with contextlib.closing(connection):
             connection.request(method, path, body, headers)
             response = connection.getresponse()
+            if response.headers["Kv-Revision"]:
+                self.revision = response.headers["Kv-Revision"]
+                self.uuid = self.uuid or response.headers["Raft-Cluster"]
             return response.status, json.load(response)
 
 
@@ -91,19 +102,21 @@ class Term:
     def __init__(self, cluster, name, value):
         self._cluster = cluster
         self._name = quote(name, safe="")
+        self._lock = f"/v1/locks?name={self._name}"  # A proxy could change a name in the path.
         self._ended = threading.Event()
         self._has_led = False
         self._renewed_at, self.fence = self._join(value)
         threading.Thread(target=self._renew, daemon=True).start()
 
     def _join(self, value):
-        # All attempts share one key, so that they create only one queue entry.
-        headers = {"Idempotency-Key": str(uuid.uuid4())}
+        self._cluster.call("GET", self._lock)  # Fetches a recent revision.
+        # All attempts share these headers, so that they create only one queue entry.
+        headers = self._cluster.idempotency_headers()
         body = json.dumps({"ttl": f"{TTL}s", "value": value})
         while True:
             sent = now()
             try:
-                entry = self._cluster.call("POST", f"/v1/locks/{self._name}?queue", body, headers)
+                entry = self._cluster.call("POST", f"{self._lock}&queue", body, headers)
                 return sent, entry.get("fence") or entry["lease"]
             except Unavailable as error:
                 log.warning("cannot join the election: %s", error)
@@ -142,7 +155,7 @@ class Term:
         """Returns True when this entry holds the lock, or False if the lease is lost first."""
         while self.is_alive():
             with contextlib.suppress(Unavailable):
-                reply = self._cluster.call("GET", f"/v1/locks/{self._name}?place={self.fence}&wait=5s", wait=5)
+                reply = self._cluster.call("GET", f"{self._lock}&place={self.fence}&wait=5s", wait=5)
                 if reply.get("code") != "lock_held":
                     break
         self._has_led = self.is_alive()
@@ -150,8 +163,9 @@ class Term:
 
     def put(self, key, value):
         """Writes a key only if this term still holds the lock, and raises Lost otherwise."""
-        headers = {"If-Fence": f"{self._name}={self.fence}", "Idempotency-Key": str(uuid.uuid4())}
-        self._cluster.call("PUT", "/v1/kv/" + quote(key), value.encode(), headers)
+        headers = {"If-Fence": f"{self._name}={self.fence}", **self._cluster.idempotency_headers()}
+        # A proxy may repeat a PUT or DELETE, but not a POST.
+        self._cluster.call("POST", f"/v1/kv?key={quote(key, safe='')}&method=PUT", value.encode(), headers)
 
     def close(self):
         """Resigns, or leaves the queue. Leases do not age in an outage, so this then continues in the background."""
@@ -162,11 +176,12 @@ class Term:
         revoker.join(TTL / 3)
 
     def _revoke(self, cause):
-        headers = {"Idempotency-Key": f"reason/{uuid.uuid4()}/{cause}"}  # Shown in the lock history.
+        # The lock history shows this reason. Revoking twice is harmless, so it needs no Idempotency-Since.
+        headers = {"Idempotency-Key": f"reason/{uuid.uuid4()}/{cause}"}
         with contextlib.suppress(Lost, Rejected):
             while True:
                 with contextlib.suppress(Unavailable):
-                    self._cluster.call("DELETE", f"/v1/leases/{self.fence}", headers=headers)
+                    self._cluster.call("POST", f"/v1/leases/{self.fence}?method=DELETE", headers=headers)
                     return
 
 

@@ -34,7 +34,8 @@ final class ErrorsPage {
 
             The `outcome` field is `not_applied` if the write has not taken effect and never will. It is `unknown` if the write
             may have taken effect or may do so later. The `retryable` field is true if the same request can safely be retried and
-            may then succeed. Send an `Idempotency-Key` header to make writes to keys, leases and locks safe to retry.
+            may then succeed. To retry writes to keys, leases and locks safely, send both
+            [`Idempotency-Key` and `Idempotency-Since`](../using/http.md#retries).
 
             """;
 
