@@ -1,6 +1,49 @@
 /**
  * The Java client for Balsa. Start with {@link BalsaClient}.
  *
+ * <h2>Index by subject</h2>
+ *
+ * <dl>
+ *   <dt>Connecting
+ *   <dd>{@link BalsaClient}, {@link ClientBuilder}, {@link CallOption}, {@link Consistency}
+ *   <dt>Keys and values
+ *   <dd>{@link Key}, {@link KeyValue}, {@link PutResult}, {@link AppendResult}, {@link ListQuery}, {@link Page},
+ *       {@link KeyCount}, {@link Counter}
+ *   <dt>Locks
+ *   <dd>{@link DistributedLock}, {@link Held}, {@link Holder}, {@link LockInfo}, {@link LockPage},
+ *       {@link DistributedReadWriteLock}
+ *   <dt>Leader election
+ *   <dd>{@link LeaderElection}, {@link Leadership}, {@link HealthCheck}
+ *   <dt>Watches and caches
+ *   <dd>{@link Watched}, {@link Watch}, {@link WatchListener}, {@link Changes}, {@link Change}, {@link CachedPrefix}
+ *   <dt>Leases
+ *   <dd>{@link Lease}, {@link LeaseInfo}, {@link LeasePage}
+ *   <dt>Transactions
+ *   <dd>{@link Txn}, {@link TxnCondition}, {@link TxnOperation}, {@link TxnResult}, {@link TxnList}
+ *   <dt>Objects as values
+ *   <dd>{@link Codec}, {@link TypedKeys}, {@link TypedValue}, {@link TypedCache}, {@link TypedListener},
+ *       {@link TypedChange}
+ *   <dt>Semaphores and barriers
+ *   <dd>{@link Semaphore}, {@link Permit}, {@link Barrier}
+ *   <dt>History
+ *   <dd>{@link History}, {@link HistoryLimits}, {@link HistoryStatus}, {@link RevisionView}, {@link KeyVersion},
+ *       {@link VersionPage}, {@link TimedVersion}, {@link TimedVersionPage}
+ *   <dt>Errors
+ *   <dd>{@link BalsaException}, {@link NotAppliedException}, {@link UnknownOutcomeException},
+ *       {@link PreconditionFailedException}, {@link FenceLostException}, {@link CompactedException},
+ *       {@link SpaceQuotaException}, {@link UnauthenticatedException}, {@link ForbiddenException},
+ *       {@link UndecodableException}, {@link Attempt}
+ *   <dt>Users and permissions
+ *   <dd>{@link Access}, {@link AccessStatus}, {@link User}, {@link Role}, {@link Right}, {@link ClusterRight},
+ *       {@link NewToken}, {@link TokenInfo}
+ *   <dt>Cluster administration
+ *   <dd>{@link ClusterStatus}, {@link ServerStatus}, {@link NewMember}, {@link Elections}, {@link ElectionInfo}
+ *   <dt>Metrics and tracing
+ *   <dd>{@link ClientObserver}, {@link CallObserver}, {@link CallInfo}, {@link LeaseLoss}
+ * </dl>
+ *
+ * <h2>Guarantees</h2>
+ *
  * <p>The client makes three guarantees:
  *
  * <ol>
@@ -13,6 +56,8 @@
  *       writes to keys do by default. A precondition alone is not sufficient, because a retried
  *       compare-and-set could fail on the revision written by its own first attempt.
  * </ol>
+ *
+ * <h2>General behavior</h2>
  *
  * <p>Concurrent single-key calls are batched automatically. Each keeps its own deadline, retries and outcome.
  *
