@@ -274,7 +274,12 @@ public final class ClientBuilder {
     /**
      * Sets whether the client continues in a cluster that has replaced its own at the endpoints, as after a restore.
      * The default is true. If false, calls fail with the code {@code cluster_replaced} until the original cluster
-     * responds again.
+     * responds again, and each lease is lost at its next renewal.
+     *
+     * <p>The client follows a cluster that has a leader, once it has reached no other cluster for 3 seconds. Any
+     * response of its own cluster cancels the switch, even from a server without a leader or a UUID. A client that has
+     * never seen its own cluster with a leader switches without waiting, because its first contact may have been a
+     * server that was left running after a recovery.
      *
      * @param enabled whether to follow a replacement
      * @return this builder
