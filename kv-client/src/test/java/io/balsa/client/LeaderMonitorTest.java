@@ -156,7 +156,10 @@ final class LeaderMonitorTest {
         assertThat(sent.get().modRevision()).isEqualTo(57);
     }
 
-    /** The address that has the write never responds first to a search, as can happen with a Kubernetes Service. */
+    /**
+     * Two addresses lead to one slow leader, as can happen with a Kubernetes Service. Only the address without the
+     * write responds to a leader search, so each search seems to find a new leader. The write must move only once.
+     */
     @Test
     void writeDoesNotAlternateBetweenTwoAddressesOfASlowLeader() throws Exception {
         List<FakeServer> written = new CopyOnWriteArrayList<>();
@@ -176,7 +179,7 @@ final class LeaderMonitorTest {
         var write = client.putAsync("k", "v", CallOption.deadline(Duration.ofMinutes(1)), CallOption.exactlyOnce());
         Await.until(() -> written.size() >= 2);
         questions.drainPermits();
-        questions.acquire(10);
+        questions.acquire(10); // Lets several more searches run, each of which could move the write back.
         resumed.countDown();
 
         assertThat(write.get().modRevision()).isEqualTo(58);

@@ -453,7 +453,8 @@ final class Leader extends RaftRole {
     private void advanceCommitIndex() {
         long quorumIndex = majorityReached(raft.log().writtenIndex(), Progress::matchIndex);
         if (raft.log().isDiskFarBehind()) {
-            // Applying entries would admit more, although they stay in memory until they are written.
+            // Entries stay in memory until the leader has written them. Committing ahead of its disk would let new
+            // writes in and grow that backlog without limit, so wait for the disk.
             quorumIndex = Math.min(quorumIndex, raft.log().writtenIndex());
         }
         if (quorumIndex > raft.commitIndex() && raft.log().termAt(quorumIndex) == raft.currentTerm()) {

@@ -42,11 +42,20 @@ final class LockHistoryTest {
         return apply(new LeaseCommand.Acquire(lock, ttlMillis, 1, UTF_8.encode(value)));
     }
 
+    /** Describes the holds of {@link #JOB}, newest first. The clock starts at 100, and each command adds 1. */
     private List<String> holds() {
         return history.of(JOB, 0).holds().stream()
-                .map(hold -> new String(hold.value(), UTF_8) + " " + hold.startMillis() + " " + hold.endMillis() + " "
-                        + hold.state())
+                .map(LockHistoryTest::describe)
                 .toList();
+    }
+
+    private static String describe(Hold hold) {
+        String holder = new String(hold.value(), UTF_8);
+        return holder + " from " + time(hold.startMillis()) + " to " + time(hold.endMillis()) + ": " + hold.state();
+    }
+
+    private static String time(long millis) {
+        return millis == Hold.UNKNOWN ? "unknown" : Long.toString(millis);
     }
 
     @Test
@@ -60,7 +69,11 @@ final class LockHistoryTest {
         apply(new Command.Authenticated(Credential.SERVER, new LeaseCommand.Revoke(third)));
 
         assertThat(holds())
-                .containsExactly("d 107 -1 HELD", "c 106 107 ABANDONED", "b 105 106 EXPIRED", "a 101 105 RELEASED");
+                .containsExactly(
+                        "d from 107 to unknown: HELD",
+                        "c from 106 to 107: ABANDONED",
+                        "b from 105 to 106: EXPIRED",
+                        "a from 101 to 105: RELEASED");
     }
 
     @Test
@@ -70,7 +83,7 @@ final class LockHistoryTest {
         apply(new LeaseCommand.Revoke(acquire(JOB, "leaves", 1_000)));
         apply(new LeaseCommand.Elapsed(2_000));
 
-        assertThat(holds()).containsExactly("holder 101 105 EXPIRED");
+        assertThat(holds()).containsExactly("holder from 101 to 105: EXPIRED");
     }
 
     @Test
@@ -81,7 +94,7 @@ final class LockHistoryTest {
         isRecent = true;
         apply(new LeaseCommand.Elapsed(2_000));
 
-        assertThat(holds()).containsExactly("b -1 104 EXPIRED", "a -1 -1 RELEASED");
+        assertThat(holds()).containsExactly("b from unknown to 104: EXPIRED", "a from unknown to unknown: RELEASED");
     }
 
     @Test
@@ -91,7 +104,7 @@ final class LockHistoryTest {
         machine.reload();
         apply(new LeaseCommand.Revoke(second));
 
-        assertThat(holds()).containsExactly("b 103 104 RELEASED", "a 101 102 RELEASED");
+        assertThat(holds()).containsExactly("b from 103 to 104: RELEASED", "a from 101 to 102: RELEASED");
         assertThat(history.of(JOB, 0).completeSinceMillis()).isEqualTo(103);
     }
 
@@ -103,7 +116,7 @@ final class LockHistoryTest {
             apply(new LeaseCommand.Revoke(acquire(busy, "v".repeat(1_024), 1_000)));
         }
 
-        assertThat(holds()).containsExactly("quiet 101 102 RELEASED");
+        assertThat(holds()).containsExactly("quiet from 101 to 102: RELEASED");
         assertThat(history.of(JOB, 0).completeSinceMillis()).isEqualTo(100);
         assertThat(history.of(busy, 0).holds()).hasSize(LockHistory.HOLDS_PER_LOCK_MAX);
         assertThat(history.of(busy, 0).completeSinceMillis()).isEqualTo(now - 2 * LockHistory.HOLDS_PER_LOCK_MAX);
@@ -115,7 +128,7 @@ final class LockHistoryTest {
         apply(new LeaseCommand.Elapsed(2_000));
         useNames(50_000, LeaseEnd.Reason.RELEASED);
 
-        assertThat(holds()).containsExactly("lost 101 102 EXPIRED");
+        assertThat(holds()).containsExactly("lost from 101 to 102: EXPIRED");
         LockHistory.View evicted = history.of(Key.of("RELEASED0"), 0);
         assertThat(evicted.holds()).isEmpty();
         assertThat(evicted.completeSinceMillis()).isBetween(103L, now - 1);

@@ -58,8 +58,9 @@ final class Divergences {
     }
 
     /**
-     * Returns whether the server may lose the write that it is applying, and if so, rules that out for all others. A crash
-     * repairs a server, but its reported hash remains, and could form a majority with an equally wrong one.
+     * Returns whether the server may lose the write that it is applying. Only the first server to ask may lose a given
+     * write: two that lost the same one would report the same wrong hash, and could outvote the correct server. That
+     * holds even after a crash has repaired the first, because the others remember the hash that it reported.
      */
     boolean claimLostWrite(SimulatedServer server) {
         long index = Recovery.running(server).state.lastApplied() + 1;

@@ -17,7 +17,10 @@ final class Flusher implements AutoCloseable {
     /** A disk that has stalled for this long may do so again, so the next flushes must not block the caller. */
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The wake-ups of this many background flushes cost about as much time as one stall. */
+    /**
+     * The number of flushes that run in the background after a stall. Each pays for two thread wake-ups, and this many
+     * add up to about the duration of one stall, so the precaution costs no more than it can save.
+     */
     private static final int FLUSHES_AFTER_STALL = 1_000;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {

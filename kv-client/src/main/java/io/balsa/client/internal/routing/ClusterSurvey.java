@@ -237,7 +237,11 @@ public final class ClusterSurvey {
                 return "";
             }
 
-            /** Fails the request at another cluster, so that the next one has a new lookup, address and connection. */
+            /**
+             * Records the responder's cluster, and fails the request unless that is the client's own and has a leader.
+             * After a failure, the next query resolves the name again and opens a new connection, so it can reach
+             * another of the servers behind this endpoint.
+             */
             @Override
             public @Nullable String check(Endpoint responder, String actualUuid, boolean hasLeader) {
                 actual = actualUuid;
