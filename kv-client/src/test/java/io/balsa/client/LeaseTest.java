@@ -99,6 +99,26 @@ final class LeaseTest {
         }
     }
 
+    @Test
+    void releaseOmitsItsReasonAfterAProxyDeniesIt() {
+        try (ScriptedCalls client = ScriptedCalls.warm(true)) {
+            client.calls
+                    .leases()
+                    .startRenewing(new LeaseCalls.Granted(1, TTL), client.calls.cluster(), -TTL.toNanos())
+                    .forLock("job")
+                    .close();
+            ScriptedCalls.Sent release = client.next("/v1/leases/1");
+            for (int i = 0; i < 4; i++) {
+                assertThat(reportedCause(release)).isEqualTo("resigned");
+                release.respond(Response.html(403));
+                client.advanceMillis(100);
+                release = client.next("/v1/leases/1");
+            }
+            assertThat(release.request.headers().values()).noneMatch(value -> value.startsWith("reason/"));
+            release.respond(NOT_FOUND);
+        }
+    }
+
     private static String reportedCause(ScriptedCalls.Sent release) {
         return release.request.headers().getOrDefault("Idempotency-Key", "").split("/", -1)[2];
     }

@@ -137,6 +137,19 @@ final class StatusCheckTest {
         assertThat(client.next(PUT).id()).isEqualTo("1@0");
     }
 
+    @Test
+    void resentWriteGetsTheRoundTripThatItsRejectionTook() {
+        var put = client.put("k");
+        client.next(STATUS).respond(Response.html(403));
+        client.next(PROBE).respond(Response.drop());
+        client.advanceMillis(1_700);
+        client.next(PUT).respond(FORGOTTEN);
+        client.advanceMillis(1_700);
+        client.next(PUT).respond(Response.written(1));
+        assertThat(put).isCompleted();
+        assertThat(client.rest()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void queryIsRepeatedAndEitherResponseCounts(int winner) {
