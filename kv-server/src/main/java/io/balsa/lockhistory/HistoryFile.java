@@ -1,5 +1,6 @@
 package io.balsa.lockhistory;
 
+import io.balsa.platform.FileModes;
 import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,6 +84,9 @@ public final class HistoryFile implements AutoCloseable {
                 return;
             }
             try {
+                Files.deleteIfExists(temporary);
+                // The names and values of locks are user data, and the directory may be world-readable.
+                Files.createFile(temporary, FileModes.initial(temporary, "rw-------"));
                 Files.write(temporary, new SavedHistory(directoryId, completeUpTo, contents).encode());
                 Renames.atomically(temporary, file);
             } finally {

@@ -10,10 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class HistoryFileTest {
@@ -89,6 +92,15 @@ final class HistoryFileTest {
         }
         assertThat(history.of(JOB, 2).holds()).hasSize(2);
         assertThat(history.of(JOB, 2).completeSinceMillis()).isEqualTo(300);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void onlyTheOwnerCanReadTheFileEvenAfterAnInterruptedSave() throws IOException {
+        Path leftover = Files.createFile(file.resolveSibling("locks.tmp"));
+        Files.setPosixFilePermissions(leftover, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(firstRun().holds()).hasSize(2);
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
