@@ -140,6 +140,7 @@ final class StepDownTest {
             operator.access().putRole(Role.named("app").with("job", Right.LOCK));
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
+            assertThat(allowsDowngrade()).isTrue();
         }
     }
 

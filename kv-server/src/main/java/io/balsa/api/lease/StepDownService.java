@@ -22,6 +22,7 @@ import io.balsa.kv.Role;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/step-down}: asks a lock's holder to give way, and waits for its successor. */
@@ -55,43 +56,47 @@ public final class StepDownService implements Service {
             write.run();
             return;
         }
-        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         exchange.delegate();
         exchange.pausePipeline();
-        gateway.node(exchange)
-                .read(
-                        new Query.Lock(request.name(), 1),
-                        Consistency.LINEARIZABLE,
-                        timeoutMillis,
-                        exchange.then(result -> checkFirst(exchange, request, result, write)));
+        read(exchange, new Query.Lock(request.name(), 1), lock -> checkFirst(exchange, request, lock, write));
     }
 
     private boolean isVersionActive() {
         return gateway.responses.node.status().membership().commandVersion() >= CommandVersions.STEP_DOWN;
     }
 
-    /** Proposing the cluster's first request rules out a downgrade, so one that is bound to fail is refused here. */
-    private void checkFirst(Exchange exchange, LeaseCommand.StepDown request, ReadResult result, Runnable write) {
-        Responses responses = gateway.responses;
-        if (result instanceof ReadResult.Refused refused) {
-            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-            return;
-        }
-        ReadResult.Served served = (ReadResult.Served) result;
-        Credential caller = responses.callers.credential(exchange);
-        if (served.result() instanceof QueryResult.Denied denied) {
-            responses.denied(exchange, denied.authenticated());
-        } else if (!responses.node.access().isPermitted(caller, Role.Permission.LOCK, KeyRange.of(request.name()))) {
-            responses.denied(exchange, true);
-        } else {
-            Problem objection = objection(request, (QueryResult.Lock) served.result());
-            if (objection == null || isVersionActive()) {
-                write.run();
+    /** Reads as the caller. If the read is rejected or denied, sends that error instead of calling {@code next}. */
+    private void read(Exchange exchange, Query query, Consumer<ReadResult.Served> next) {
+        Consumer<ReadResult> reply = exchange.then(result -> {
+            if (result instanceof ReadResult.Refused refused) {
+                gateway.responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
+                gateway.responses.denied(exchange, denied.authenticated());
             } else {
-                responses.raftHeaders(exchange, served.leader(), served.term());
-                responses.revisionHeader(exchange, served.result().revision());
-                exchange.response().send(objection);
+                next.accept((ReadResult.Served) result);
             }
+        });
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        gateway.node(exchange).read(query, Consistency.LINEARIZABLE, timeoutMillis, reply);
+    }
+
+    /** Proposing the cluster's first request rules out a downgrade, so one that is bound to fail is refused here. */
+    private void checkFirst(
+            Exchange exchange, LeaseCommand.StepDown request, ReadResult.Served served, Runnable write) {
+        Responses responses = gateway.responses;
+        Credential caller = responses.callers.credential(exchange);
+        Problem objection = objection(request, (QueryResult.Lock) served.result());
+        if (!responses.node.access().isPermitted(caller, Role.Permission.LOCK, KeyRange.of(request.name()))) {
+            responses.denied(exchange, true);
+        } else if (isVersionActive()) {
+            write.run();
+        } else if (objection == null) {
+            // This query needs the same permissions on the holder's lease as the request.
+            read(exchange, new Query.QueueEntry(request.fence()), permitted -> write.run());
+        } else {
+            responses.raftHeaders(exchange, served.leader(), served.term());
+            responses.revisionHeader(exchange, served.result().revision());
+            exchange.response().send(objection);
         }
     }
 
