@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LogQueueTest {
@@ -44,6 +45,41 @@ final class LogQueueTest {
         queue.addAndWait(reader::acquireUninterruptibly, 1);
         assertThat(queue.flush()).isFalse();
         assertThat(queue.isWriting()).isTrue();
+    }
+
+    @Test
+    @Tag("slow")
+    void flushOutlastsTheStallLimitWhileTheLogMakesProgress() {
+        for (int i = 0; i < 25; i++) {
+            queue.add(LogQueueTest::writeSlowly, false);
+        }
+        queue.add(() -> written.add("halted"), true);
+        assertThat(queue.flush()).isTrue();
+        assertThat(written).containsExactly("halted");
+    }
+
+    @Test
+    void progressDoesNotExtendAWaitBeyondItsLimit() {
+        queue.addAndWait(() -> writeRepeatedly(50), 300);
+        assertThat(written).isEmpty();
+    }
+
+    /** Keeps the queue busy with this many further lines, or until the test ends. */
+    private void writeRepeatedly(int lines) {
+        if (lines == 0 || reader.availablePermits() > 0) {
+            written.add("last");
+        } else {
+            queue.add(LogQueueTest::writeSlowly, false);
+            queue.add(() -> writeRepeatedly(lines - 1), false);
+        }
+    }
+
+    private static void writeSlowly() {
+        try {
+            Thread.sleep(100);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Test
