@@ -22,8 +22,10 @@ final class Puller implements AutoCloseable {
     private @Nullable Staged staged;
     /** The files whose reload has failed. It is not retried, because it may restart a service. */
     private @Nullable FileSet failed;
-    /** Whether the pending reload has succeeded, and only its trial remains to be released. */
-    private boolean isReloaded;
+    /** The files whose pending reload has succeeded, so that only its trial remains to be released. */
+    private @Nullable FileSet reloaded;
+    /** Whether a change has been applied since the last result. */
+    private boolean hasChanged;
     /** The files that another host's trial holds back. */
     private @Nullable FileSet heldBack;
     /** The acquisition of the lock after which the source has caught up. */
@@ -44,6 +46,7 @@ final class Puller implements AutoCloseable {
             Result result = advance();
             if (result != null) {
                 close();
+                hasChanged = false;
             }
             return result;
         } catch (IOException | BalsaException failure) {
@@ -82,7 +85,7 @@ final class Puller implements AutoCloseable {
             staged = new Staged(wanted, version);
         }
         if (staged == null && !needsReload()) {
-            return new Result(wanted, false);
+            return new Result(wanted, hasChanged);
         }
         return lock != null && directory.hasFiles() ? applyUnder(lock, wanted) : apply(wanted);
     }
@@ -128,7 +131,8 @@ final class Puller implements AutoCloseable {
             failed = wanted;
             throw failure;
         }
-        isReloaded = hooks.hasReload();
+        hasChanged = true;
+        reloaded = hooks.hasReload() ? wanted : null;
         confirmReload();
         return new Result(wanted, true);
     }
@@ -138,13 +142,21 @@ final class Puller implements AutoCloseable {
     }
 
     private void confirmReload() throws IOException {
-        if (isReloaded) {
+        if (reloaded == null) {
+            return;
+        }
+        try {
             if (lock != null) {
                 lock.endTrials(pending.token());
             }
-            pending.end();
-            isReloaded = false;
+        } catch (BalsaException failure) {
+            throw new IOException(
+                    "revision " + reloaded.revision() + " is in use, and its reload has succeeded, but other hosts may"
+                            + " hold it back until a pull on this host has recorded that: " + failure.getMessage(),
+                    failure);
         }
+        pending.end();
+        reloaded = null;
     }
 
     private void discardStaged() throws IOException {

@@ -86,6 +86,22 @@ final class PullFaultsTest {
     }
 
     @Test
+    void outageDuringAReload() throws Exception {
+        server.start("pull", host).exits(0);
+        long revision = server.put("p/a", "2");
+        String reload = "cd $BALSA_DIR; touch running; while [ -e running ]; do sleep 0.1; done";
+        Run run = server.start("pull", host, "--watch", "--lock", "web", "--reload", reload, "--timeout", "2s");
+        eventually(() -> assertThat(host.resolve("running")).exists());
+        server.node.stop();
+        Files.delete(host.resolve("running"));
+        run.prints("revision " + revision + " is in use, and its reload has succeeded");
+
+        server.node.start(LocalNode.SOLE_VOTER);
+        run.prints("switched");
+        eventually(() -> assertThat(server.client.locks("")).isEmpty());
+    }
+
+    @Test
     void deniedPermission() throws Exception {
         String secret = server.client.access().enable().orElseThrow().secret();
         try (BalsaClient operator = server.node.client().token(secret).build()) {
