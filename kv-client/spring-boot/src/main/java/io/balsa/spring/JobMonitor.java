@@ -54,7 +54,10 @@ final class JobMonitor implements AutoCloseable {
             try {
                 for (Job job : registry.jobs()) {
                     job.overdueExecution().ifPresent(execution -> stepDown(job, execution));
-                    report(job, elections.isActive() ? blockage(job).orElse(null) : null);
+                    // A refresh removes schedules until it has recreated their beans.
+                    if (!elections.isRefreshingWithin(registry.properties().warnAfter())) {
+                        report(job, elections.isActive() ? blockage(job).orElse(null) : null);
+                    }
                 }
                 boolean unused = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (Throwable failure) {

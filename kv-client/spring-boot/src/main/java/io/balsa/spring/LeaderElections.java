@@ -6,6 +6,7 @@ import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import io.balsa.client.internal.support.CheckFailedException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,7 @@ public final class LeaderElections implements SmartLifecycle {
     private volatile boolean running;
     private volatile boolean ready;
     private volatile @Nullable BalsaClient balsa;
+    private volatile @Nullable Long refreshStartNanos;
 
     /**
      * Takes the client as a supplier and looks it up only to join an election, because an application without elections
@@ -108,11 +110,19 @@ public final class LeaderElections implements SmartLifecycle {
     void keepCandidaciesDuring(Runnable refresh) {
         List<String> kept = names.stream().filter(this::wantsToLead).toList();
         kept.forEach(election -> activeSchedules.merge(election, 1, Integer::sum));
+        refreshStartNanos = System.nanoTime();
         try {
             refresh.run();
         } finally {
+            refreshStartNanos = null;
             kept.forEach(this::scheduleRemoved);
         }
+    }
+
+    /** Returns whether a refresh is running that has taken less than {@code limit} so far. */
+    boolean isRefreshingWithin(Duration limit) {
+        Long start = refreshStartNanos;
+        return start != null && Duration.ofNanos(System.nanoTime() - start).compareTo(limit) < 0;
     }
 
     boolean wantsToLead(String election) {

@@ -108,10 +108,15 @@ class ConfigRefreshIT {
     }
 
     private Instance start() {
+        return start("1h");
+    }
+
+    private Instance start(String warnAfter) {
         files.push("application.yml", "db: {host: db1, port: 5432}");
         return files.start(
                 List.of(
                         "election=" + files.prefix,
+                        "balsa.jobs.warn-after=" + warnAfter,
                         "balsa.health-check.interval=100ms",
                         "balsa.health-check.failure-threshold=1"),
                 Beans.class,
@@ -135,10 +140,11 @@ class ConfigRefreshIT {
         try (Instance instance = start()) {
             LeadershipGainedEvent gained = instance.nextEvent(LeadershipGainedEvent.class);
             eventually(() -> probe.reported.equals("db1:5432"));
+            warnings.messages.clear();
             probe.between = () -> {
                 int before = checks.passed.get();
-                eventually(
-                        () -> checks.passed.get() > before + 3 || !gained.held().isAlive());
+                eventually(() ->
+                        checks.passed.get() > before + 15 || !gained.held().isAlive());
             };
 
             files.push("application.yml", "db: {host: db2, port: 6432}");
@@ -147,6 +153,20 @@ class ConfigRefreshIT {
             eventually(() -> probe.reported.equals("db2:6432"));
             assertThat(instance.recorder.events).isEmpty();
             assertThat(gained.held().isAlive()).isTrue();
+            assertThat(details(instance)).doesNotContain("problems");
+            assertThat(warnings.messages).noneMatch(message -> message.contains("is blocked"));
+        }
+    }
+
+    @Test
+    void aRefreshThatHangsIsReportedAsABlockage() throws Exception {
+        try (Instance instance = start("200ms")) {
+            instance.nextEvent(LeadershipGainedEvent.class);
+            warnings.messages.clear();
+            probe.between = () ->
+                    eventually(() -> warnings.messages.stream().anyMatch(message -> message.contains("runs nowhere")));
+            files.push("application.yml", "db: {host: db2, port: 6432}");
+            files.nextEvent();
             assertThat(details(instance)).doesNotContain("problems");
         }
     }
