@@ -106,7 +106,7 @@ final class PullCommandTest extends SharedServer {
     @Test
     void reloadIsRepeatedAtEachStartUntilItSucceeds() {
         server.put("p/a", "1");
-        pull("--reload", "sleep 600", "--reload-timeout", "50ms").exits(7);
+        pull("--reload", "sleep 600", "--reload-timeout", "50ms").exits(7).prints("killed after 50 ms");
         pull().exits(0);
         pull("--reload", "false").exits(7);
         pull("--reload", "true").exits(0);

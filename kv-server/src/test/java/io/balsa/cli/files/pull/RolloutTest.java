@@ -102,8 +102,16 @@ final class RolloutTest extends SharedServer {
         pull("second").exits(3);
         server.put("p/a", "fixed");
         pull("second").exits(0); // The absent host does not block the fix.
+        assertThat(server.client.locks("web/")).hasSize(1); // A host releases only its own trials.
         pull("first").exits(0);
         assertReloads("first bad", "first bad", "second fixed", "first fixed");
+    }
+
+    @Test
+    void writingTheSameContentAgainIsANewChange() {
+        failOnFirstHost().stop();
+        server.put("p/a", "bad");
+        pull("second").exits(7);
     }
 
     @Test
