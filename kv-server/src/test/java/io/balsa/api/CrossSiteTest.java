@@ -38,6 +38,7 @@ class CrossSiteTest {
                 "Content-Type: text/ping\r\n",
                 "Content-Type: application/json-report\r\n",
                 "Content-Type: text/plain; application/json\r\n",
+                "Content-Type: application/json; a=b, text/plain\r\n",
                 "Content-Type: application/json\r\nSec-Fetch-Site: cross-site\r\n",
                 FORM + "Sec-Fetch-Site: cross-site\r\n",
                 FORM + "Sec-Fetch-Site: same-site\r\n"

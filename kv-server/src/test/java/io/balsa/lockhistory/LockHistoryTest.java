@@ -59,6 +59,17 @@ final class LockHistoryTest {
     }
 
     @Test
+    void replayOfTheNewestHoldIsIgnored() {
+        Key lock = Key.of("replayed");
+        ByteBuffer value = ByteBuffer.allocate(0);
+        for (int pass = 0; pass < 2; pass++) {
+            history.acquired(lock, 1, value, null);
+            history.ended(new LeaseEnd(1, null, lock, value, LeaseEnd.Reason.RELEASED, null, null, null));
+        }
+        assertThat(history.of(lock, 0).holds()).hasSize(1);
+    }
+
+    @Test
     void eachHoldLastsFromItsGrantToItsEnd() {
         long first = acquire(JOB, "a", 1_000);
         acquire(JOB, "b", 1_000);

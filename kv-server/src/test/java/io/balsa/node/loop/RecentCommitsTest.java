@@ -60,6 +60,13 @@ final class RecentCommitsTest {
     }
 
     @Test
+    void entryOfAnEarlierTermIsAReplayAfterAllServersRestarted() {
+        commits.leaderCommitted(2, 10, true, now);
+        assertThat(commits.isSinceStart(1, 9)).isFalse();
+        assertThat(commits.isSinceStart(2, 10)).isTrue();
+    }
+
+    @Test
     void leaderTrustsWhatItCommitsAfterItsOwnPause() {
         commits.leaderCommitted(2, 10, true, now);
         now += 3_000_000_000L;
