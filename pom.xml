@@ -58,16 +58,16 @@
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.22.Final</netty.version>
     <vertx.version>5.2.5</vertx.version>
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <micrometer.version>1.17.4</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <gson.version>2.13.2</gson.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -78,10 +78,10 @@
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <grpc.version>1.84.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <jazzer.version>0.30.0</jazzer.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -336,17 +336,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -424,7 +424,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.6.4</version>
           <configuration>
             <timeout>${balsa.jvmTimeoutSeconds}000</timeout>
           </configuration>
@@ -461,7 +461,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -752,7 +752,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>agent</id>

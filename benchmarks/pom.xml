@@ -15,7 +15,7 @@
     <kafka.version>4.4.0</kafka.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <mongodb-driver.version>5.15.0</mongodb-driver.version>
+    <mongodb-driver.version>5.17.0</mongodb-driver.version>
   </properties>
   <dependencies>
     <dependency>

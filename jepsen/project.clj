@@ -2,7 +2,7 @@
   :description "The workloads of this module under Jepsen's own library, for those who have five machines"
   :license {:name "Apache-2.0"}
   ;; From 0.3.12 on a kill finds no process, and the test passes without a fault.
-  :dependencies [[org.clojure/clojure "1.12.6"]
+  :dependencies [[org.clojure/clojure "1.12.7"]
                  [org.clojure/data.json "2.5.2"]
                  [io.etcd/jetcd-core "0.8.7"]
                  [jepsen "0.3.11"]]

@@ -21,10 +21,10 @@
     <!-- The newest version on Maven Central. -->
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
     <!-- The version that Spring Boot 4 manages. -->
-    <spring-integration-7.version>7.2.0</spring-integration-7.version>
+    <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <!-- The versions for Spring Boot 3 and 4. -->
     <spring-cloud-4.version>4.3.3</spring-cloud-4.version>
-    <spring-cloud-5.version>5.1.0</spring-cloud-5.version>
+    <spring-cloud-5.version>5.1.1</spring-cloud-5.version>
   </properties>
   <dependencyManagement>
     <dependencies>
