@@ -9,6 +9,10 @@ updates:
       - { dependency-name: 'org.lmdbjava:*', versions: ['[0.10.0,)'] }
       - { dependency-name: 'org.codehaus.mojo:exec-maven-plugin', versions: ['[3.7.0,)'] }
       - { dependency-name: 'org.codehaus.mojo:flatten-maven-plugin', versions: ['[1.9.0,)'] }
+      - { dependency-name: 'org.apache.maven.plugins:maven-enforcer-plugin', versions: ['[3.8.0,)'] }
+      - { dependency-name: 'org.apache.maven.plugins:maven-source-plugin', versions: ['[3.5.0,)'] }
+      - { dependency-name: 'org.apache.maven.plugins:maven-surefire-plugin', versions: ['[3.7.0,)'] }
+      - { dependency-name: 'org.apache.maven.plugins:maven-failsafe-plugin', versions: ['[3.7.0,)'] }
     groups:
       # These must be updated together; see docs/internals/dependencies.md.
       network:

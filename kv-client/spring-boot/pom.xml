@@ -20,27 +20,29 @@
     <shedlock.version>6.9.2</shedlock.version>
     <!-- The newest version on Maven Central. -->
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
-    <!-- The version that Spring Boot 4 manages. -->
-    <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <!-- The versions for Spring Boot 3 and 4. -->
+    <spring-integration-6.version>6.5.10</spring-integration-6.version>
+    <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <spring-cloud-4.version>4.3.3</spring-cloud-4.version>
     <spring-cloud-5.version>5.1.1</spring-cloud-5.version>
   </properties>
   <dependencyManagement>
     <dependencies>
-      <!-- The starter is compiled against the oldest supported version. An application's own version overrides it. -->
+      <!-- Before Spring Boot, which would select JUnit 6. -->
       <dependency>
-        <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot-3.version}</version>
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Spring Boot's version. The parent's entry for the server would override the import. -->
+      <!-- An application's own version overrides this one. -->
       <dependency>
-        <groupId>ch.qos.logback</groupId>
-        <artifactId>logback-classic</artifactId>
-        <version>1.5.34</version>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -67,13 +69,19 @@
     <!-- The health APIs of Spring Boot 3 and 4. An application gets one of them from spring-boot-starter-actuator. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-      <optional>true</optional>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- The compiler warns of annotations that it cannot find, and those of Health are these. -->
@@ -97,15 +105,17 @@
       <artifactId>spring-tx</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- The older version: its LockRegistry has no type parameter, and an implementation of it runs with both. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration-6.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>${spring-cloud-4.version}</version>
+      <version>${spring-cloud-5.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -130,11 +140,6 @@
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
       <version>${shedlock.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-actuator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -189,7 +194,7 @@
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
-              <version>${spring-boot-3.version}</version>
+              <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -219,6 +224,18 @@
           <!-- NestedTasksIT needs the common pool, which futures would not use on two cores. -->
           <argLine>${balsa.jvmArgs} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- Each execution adds the libraries of its own version. -->
+          <classpathDependencyExcludes>
+            <exclude>org.springframework*:*</exclude>
+            <exclude>io.micrometer:*</exclude>
+            <exclude>io.projectreactor:*</exclude>
+            <exclude>ch.qos.logback:*</exclude>
+            <exclude>org.slf4j:*</exclude>
+            <exclude>org.apache.logging.log4j:*</exclude>
+            <exclude>com.fasterxml.jackson*:*</exclude>
+            <exclude>jakarta.annotation:*</exclude>
+            <exclude>org.yaml:*</exclude>
+          </classpathDependencyExcludes>
         </configuration>
         <!-- The same jar and the same tests run with each major version, the older one in the slow tier. -->
         <executions>
@@ -231,9 +248,23 @@
             <configuration>
               <skipITs>${balsa.skipSlowTests}</skipITs>
               <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-spring-boot-3.xml</summaryFile>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework.boot:spring-boot-health</exclude>
-              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-actuator</artifactId>
+                  <version>${spring-boot-3.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.integration</groupId>
+                  <artifactId>spring-integration-core</artifactId>
+                  <version>${spring-integration-6.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-context</artifactId>
+                  <version>${spring-cloud-4.version}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
               <!-- Slower tests that exercise nothing specific to a version run only once. -->
               <excludedGroups>slow &amp; !each-version</excludedGroups>
               <systemPropertyVariables>
@@ -250,17 +281,6 @@
             <configuration>
               <groups>${balsa.tags}</groups>
               <reportNameSuffix>spring-boot-4</reportNameSuffix>
-              <classpathDependencyExcludes>
-                <exclude>org.springframework*:*</exclude>
-                <exclude>io.micrometer:*</exclude>
-                <exclude>io.projectreactor:*</exclude>
-                <exclude>ch.qos.logback:*</exclude>
-                <exclude>org.slf4j:*</exclude>
-                <exclude>org.apache.logging.log4j:*</exclude>
-                <exclude>com.fasterxml.jackson*:*</exclude>
-                <exclude>jakarta.annotation:*</exclude>
-                <exclude>org.yaml:*</exclude>
-              </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
