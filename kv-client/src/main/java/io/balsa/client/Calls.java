@@ -149,7 +149,7 @@ final class Calls implements AutoCloseable {
         this.sender = batching
                 ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
                 : Sender.unbatched(transport::open);
-        this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
+        this.renewals = new RenewalSenders(transport::openUrgent, clock, batching, this::makeRoomForRenewal);
         MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, clock);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
@@ -179,6 +179,13 @@ final class Calls implements AutoCloseable {
                 callbacks.dropObsolete();
             }
         });
+    }
+
+    /** At a limit on connections, the second connection of overlapping writes must not cost a lease. */
+    private void makeRoomForRenewal(Endpoint server) {
+        if (sender.pauseOverlaps(server)) {
+            transport.closeSurplus(server);
+        }
     }
 
     private void clusterReplaced() {

@@ -29,6 +29,9 @@ final class ScriptedCalls implements AutoCloseable {
     final ManualClock clock = new ManualClock();
     final Endpoints endpoints;
     final Calls calls;
+    /** The servers whose surplus connections the client has closed. */
+    final Queue<Endpoint> trimmed = new ConcurrentLinkedQueue<>();
+
     private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
 
     ScriptedCalls(boolean usesSessions, String... urls) {
@@ -174,6 +177,11 @@ final class ScriptedCalls implements AutoCloseable {
         @Override
         public Exchange open(Endpoint endpoint, Request request) {
             return new Sent(endpoint, request);
+        }
+
+        @Override
+        public void closeSurplus(Endpoint endpoint) {
+            trimmed.add(endpoint);
         }
 
         @Override

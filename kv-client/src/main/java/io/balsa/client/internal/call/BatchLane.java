@@ -91,6 +91,7 @@ public final class BatchLane {
 
     private int crowdedCallsLeft;
     private long overlapsFromNanos;
+    private long overlappedAtNanos;
     private boolean sending;
     /** The slot of the latest empty batch that tests a format, or null. */
     private @Nullable Slot test;
@@ -110,6 +111,7 @@ public final class BatchLane {
         this.delivery = delivery;
         this.paused = paused;
         this.overlapsFromNanos = timer.nanoTime();
+        this.overlappedAtNanos = overlapsFromNanos - OVERLAP_PAUSE.toNanos();
         this.formats = new BatchFormatChoice(endpoint, queue, features);
     }
 
@@ -160,6 +162,9 @@ public final class BatchLane {
                 return false;
             }
             slot = new Slot(next);
+            if (!next.isEmpty() && mayOverlap()) {
+                overlappedAtNanos = slot.takenAtNanos;
+            }
             slots.add(slot);
             test = needsTest ? slot : null;
         }
@@ -243,7 +248,17 @@ public final class BatchLane {
                 && timer.nanoTime() - overlapsFromNanos >= 0;
     }
 
-    private synchronized void pauseOverlaps() {
+    /** Returns whether an overlap's connection may still be open. The pool closes idle ones well within this time. */
+    synchronized boolean hasOverlappedRecently() {
+        return timer.nanoTime() - overlappedAtNanos < OVERLAP_PAUSE.toNanos();
+    }
+
+    /** Returns whether a limit on connections may have caused this response, or the lack of one. */
+    static boolean mayBeAtLimit(HttpTransport.@Nullable Reply reply) {
+        return reply == null || reply.status() == 429 || reply.status() >= 500;
+    }
+
+    synchronized void pauseOverlaps() {
         overlapsFromNanos = timer.nanoTime() + OVERLAP_PAUSE.toNanos();
     }
 
@@ -269,7 +284,7 @@ public final class BatchLane {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
-            if (reply == null || reply.status() == 429 || reply.status() >= 500) {
+            if (mayBeAtLimit(reply)) {
                 pauseOverlaps();
             }
             slot.release();

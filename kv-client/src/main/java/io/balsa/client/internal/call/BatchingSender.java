@@ -95,6 +95,18 @@ public final class BatchingSender implements Sender {
     }
 
     @Override
+    public boolean pauseOverlaps(Endpoint endpoint) {
+        boolean hasOverlapped = false;
+        for (Map.Entry<LaneKey, BatchLane> lane : lanes.entrySet()) {
+            if (lane.getKey().endpoint().equals(endpoint)) {
+                lane.getValue().pauseOverlaps();
+                hasOverlapped |= lane.getValue().hasOverlappedRecently();
+            }
+        }
+        return hasOverlapped;
+    }
+
+    @Override
     public void stop() {
         stopped = true;
     }

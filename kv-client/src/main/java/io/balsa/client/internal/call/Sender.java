@@ -20,6 +20,11 @@ public interface Sender {
         task.run();
     }
 
+    /** Pauses the overlapping of writes to a server. Returns whether a recent overlap may still hold a connection. */
+    default boolean pauseOverlaps(Endpoint endpoint) {
+        return false;
+    }
+
     /** Stops sending queued operations. */
     default void stop() {}
 
