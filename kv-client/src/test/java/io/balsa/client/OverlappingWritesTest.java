@@ -119,6 +119,27 @@ final class OverlappingWritesTest {
         assertOverlaps();
     }
 
+    @Test
+    void pauseGrowsOnlyWhileFailuresRecur() throws InterruptedException {
+        failAndAdvanceByOnePause();
+        failAndAdvanceByOnePause();
+        assertWaits(client, blockingPut(client), "v");
+        putAlone(client, 2 * BatchLane.CROWDED_CALLS);
+        clock.advance(BatchLane.OVERLAP_PAUSE);
+        assertOverlaps();
+
+        clock.advance(BatchLane.OVERLAP_PAUSE.multipliedBy(2));
+        failAndAdvanceByOnePause();
+        assertOverlaps();
+    }
+
+    private void failAndAdvanceByOnePause() {
+        for (int i = 0; i < 2; i++) { // A failure during a pause does not double it.
+            assertThat(client.putAsync("limited", "v")).failsWithin(Duration.ofSeconds(30));
+        }
+        clock.advance(BatchLane.OVERLAP_PAUSE);
+    }
+
     /** A limit on connections either closes the second one, or leaves it unanswered. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

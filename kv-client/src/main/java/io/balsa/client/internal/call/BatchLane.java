@@ -44,6 +44,9 @@ public final class BatchLane {
     /** How long writes do not overlap after a failure or timeout, which a limit on connections may have caused. */
     public static final Duration OVERLAP_PAUSE = Duration.ofMinutes(1);
 
+    /** The pause doubles up to this time while failures recur, because each new overlap may stall a write. */
+    private static final Duration OVERLAP_PAUSE_MAX = Duration.ofHours(1);
+
     /** A larger write does not overlap another, because they could compete for a slow link. */
     private static final int OVERLAP_BYTES_MAX = 32 << 10;
 
@@ -90,6 +93,7 @@ public final class BatchLane {
     private boolean hasUnrepeatable;
 
     private int crowdedCallsLeft;
+    private long overlapPauseNanos;
     private long overlapsFromNanos;
     private long overlappedAtNanos;
     private boolean sending;
@@ -259,7 +263,14 @@ public final class BatchLane {
     }
 
     synchronized void pauseOverlaps() {
-        overlapsFromNanos = timer.nanoTime() + OVERLAP_PAUSE.toNanos();
+        long now = timer.nanoTime();
+        long resumedNanos = now - overlapsFromNanos;
+        if (resumedNanos >= overlapPauseNanos) {
+            overlapPauseNanos = OVERLAP_PAUSE.toNanos();
+        } else if (resumedNanos >= 0) {
+            overlapPauseNanos = Math.min(2 * overlapPauseNanos, OVERLAP_PAUSE_MAX.toNanos());
+        }
+        overlapsFromNanos = now + overlapPauseNanos;
     }
 
     // Guarded by this.
