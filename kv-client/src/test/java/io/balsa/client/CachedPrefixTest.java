@@ -3,6 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.internal.routing.RoutingInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,6 +69,27 @@ final class CachedPrefixTest {
         mayGoOn.countDown();
         assertThat(cached.await(59, LONG)).isTrue();
         assertThat(cached.wasEmptied()).isTrue();
+    }
+
+    @Test
+    void cacheDoesNotCountAsEmptiedByAReplacedCluster() throws Exception {
+        FakeStream server = opened(new FakeStream((target, out) -> {
+            if (count.incrementAndGet() == 1) {
+                out.put(40, "app/a").progress(57).hang();
+            } else {
+                out.progress(60).hang();
+            }
+        }));
+        BalsaClient client = opened(BalsaClient.connect(server.url()));
+        CachedPrefix cached = opened(client.cached("app/"));
+        assertThat(cached.snapshot()).hasSize(1);
+
+        RoutingInternals.replaceCluster(client.calls.watches().endpoints);
+        client.calls.watches().clusterReplaced();
+
+        assertThat(cached.await(60, LONG)).isTrue();
+        assertThat(cached.snapshot()).isEmpty();
+        assertThat(cached.wasEmptied()).isFalse();
     }
 
     /** Both keys always change together. */
