@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "runs=$(.ci/run --list | awk -v omit="$CI_OMIT" '$1 == "nightly" && $2 != omit { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "runs=$(.ci/run --list | awk -v omit=" $CI_OMIT " '$1 == "nightly" && !index(omit, " " $2 " ") { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
 
   run:
     needs: plan

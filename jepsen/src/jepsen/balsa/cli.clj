@@ -39,7 +39,7 @@
                                 (names fault-names))
     :default [:kill :partition] :default-desc "kill,partition"
     :parse-fn parse-nemesis
-    :validate [#(every? fault-names %) (str "must be none or a comma-separated list of " (names fault-names))]]
+    :validate [#(every? (set (keys fault-names)) %) (str "must be none or a comma-separated list of " (names fault-names))]]
    [nil "--client KIND" "How a key workload calls the servers: http, or java for Java clients that five threads share"
     :id :client-kind :default "http" :validate [#{"http" "java"} "must be http or java"]]
    [nil "--lasting" "Let every second fault of each kind last 16 s, as disk faults always do"]
@@ -108,7 +108,7 @@
   [opts]
   (let [opts (tests/with-groups-expanded opts)
         {:keys [dir] :as test} (tests/prepare opts)]
-    (if-let [obstacle (obstacles/obstacle opts)]
+    (if-let [obstacle (or (obstacles/obstacle opts) (tests/unfit-fault opts))]
       (println (str "SKIPPED: " (.getName (.getParentFile dir)) ": " obstacle))
       (report! test (core/run-test! (assoc test :progress? true)) false))))
 
@@ -122,7 +122,7 @@
 
 (defn conflict
   "Returns why the options of a single test do not fit together, or nil."
-  [{:keys [client-kind nemesis via workload] :as opts}]
+  [{:keys [client-kind via workload] :as opts}]
   (cond
     (and (= "java" client-kind) (not-any? #{workload} (conj tests/key-workloads "client-register")))
     (str "--client java needs one of these workloads: " (str/join ", " tests/key-workloads))
@@ -130,7 +130,7 @@
     (and (not= "direct" via) (not (tests/java? opts)) (not-any? #{workload} tests/recipes))
     (str "--via " via " needs --client java, or one of these workloads: client-register, " (str/join ", " tests/recipes))
 
-    :else (some #(some->> (tests/unfit opts %) (str "the fault " (name %) " ")) nemesis)))
+    :else (tests/unfit-fault opts)))
 
 (defn run-command!
   "Does what the arguments say; returns the exit code."

@@ -151,7 +151,8 @@
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]
     (loop []
       (let [test (tests/prepare (merge opts
-                                       {:workload workload, :nemesis nemesis, :time-limit test-max-s, :more-time 0}
+                                       {:workload workload, :nemesis nemesis, :client-kind "http"
+                                        :time-limit test-max-s, :more-time 0}
                                        more))
             classes (when-not (:unpatched? more) (compile! bug test))
             results (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))

@@ -15,7 +15,7 @@
 (defn needed?
   "Returns whether a test with these options and names of faults changes any flush."
   [{:keys [flush-delay flush-stalls]} fault-names]
-  (or flush-delay flush-stalls (some (conj faults :power-held) fault-names)))
+  (or flush-delay flush-stalls (some #(or (faults %) (= :power-held %)) fault-names)))
 
 (def ^:private stall
   "Long enough for the followers to overtake their leader, but too short for it to fall silent."

@@ -84,6 +84,11 @@
   (let [[before] (swap-vals! (get-in test [:db :counted]) assoc kind counted)]
     (- counted (kind before 0))))
 
+(defn- newly-held-back
+  "How often the network has held back traffic since the last call."
+  [test]
+  (more test :held-back (net/held-back (net-of test))))
+
 (defn- proofs
   "The nodes of which (shown? node) holds, with the proof."
   [proof shown? nodes]
@@ -157,13 +162,13 @@
         [shape cuts] (if (:at-leader? op)
                        [:leader-alone (net/isolate leader (:nodes test))]
                        (net/partition-of test leader))]
-    (more test :held-back (net/held-back (net-of test))) ; What earlier faults held back proves nothing.
+    (newly-held-back test) ; What earlier faults held back proves nothing.
     (doseq [[from to] cuts]
       (net/cut! (net-of test) from to))
     (assoc op :value [shape (vec (sort cuts))])))
 
 (defmethod invoke! :stop-partition [test op]
-  (let [held (more test :held-back (net/held-back (net-of test)))]
+  (let [held (newly-held-back test)]
     (net/heal! (net-of test))
     (assoc op :proof (when (pos? held) {:held-back held}))))
 
@@ -172,6 +177,7 @@
 ;; A follower's requests still reach the leader, but the responses are outdated when they arrive.
 (defmethod invoke! :cut-followers-briefly [{:keys [nodes] :as test} op]
   (let [followers (random/shuffled (remove (hash-set (db/leader test)) nodes))]
+    (newly-held-back test)
     (doseq [follower (take brief-cuts-per-step (cycle followers))]
       (run! #(net/cut! (net-of test) % follower) (remove #{follower} nodes))
       (Thread/sleep (long (random/between 50 400)))

@@ -8,6 +8,7 @@
             [jepsen.balsa.batch :as batch]
             [jepsen.balsa.core :as core]
             [jepsen.balsa.etcd.workloads :as etcd]
+            [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.expiry :as expiry]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.idempotency :as idempotency]
@@ -68,15 +69,21 @@
   [{:keys [client-kind workload]}]
   (or (= "java" client-kind) (= "client-register" workload)))
 
-(defn unfit
+(defn- unfit
   "Returns why a fault does not suit these options, or nil."
-  [{:keys [net nodes workload] :as opts} fault]
+  [{:keys [etcd net nodes workload] :as opts} fault]
   (case fault
+    (:all :operator) (when (or etcd (< nodes 3)) "needs at least three Balsa servers")
     :slow (when (= "netns" net) "needs --net proxies")
     :lost-responses (when-not (java? opts) "needs --client java")
     :compact (when (or (= "history" workload) (etcd/workloads workload)) "would delete the history that this workload reads")
     (:damage :wipe) (when (< nodes 3) "needs at least three servers")
     nil))
+
+(defn unfit-fault
+  "Returns why one of the options' faults does not suit them, or nil."
+  [{:keys [nemesis] :as opts}]
+  (some #(some->> (unfit opts %) (str "the fault " (name %) " ")) nemesis))
 
 (def fault-groups
   "The names that stand for several faults, of which a run takes those that suit it."
@@ -146,35 +153,38 @@
   "The server's."
   (.getCanonicalPath (io/file "../kv-server/target/kv-server.jar")))
 
+(defn- shares-clients?
+  "Whether the threads of these options share Java clients."
+  [{:keys [client-kind workload]}]
+  (and (= "java" client-kind) (some #{workload} key-workloads)))
+
 (defn- workload-of
   "Returns the workload for these options."
-  [{:keys [client-kind workload] :as opts}]
+  [{:keys [workload] :as opts}]
   (cond-> ((workloads workload) opts)
-    (and (= "java" client-kind) (some #{workload} key-workloads)) java-client/shared))
+    (shares-clients? opts) java-client/shared))
 
-(defn- limits
-  "Returns how much a key workload must achieve, and how long a run with many faults may take until each has had an effect."
-  [{:keys [faults rate time-limit workload]}]
-  (cond-> {}
-    (some #{workload} key-workloads) (assoc :successes-min (quot (* time-limit (min rate 200)) 20))
-    (< 4 (count faults)) (assoc :more-time (* 30 (count faults)))))
+(defn- with-limits
+  "Adds how much a key workload must achieve, and the extra time in which each of many faults can have its effect."
+  [{:keys [faults rate time-limit workload] :as test}]
+  (cond-> (update test :more-time #(max (or % evidence/more-time-max-s) (* 30 (count faults))))
+    (some #{workload} (conj key-workloads "client-register"))
+    (assoc :successes-min (quot (* time-limit (min rate 200)) 20))))
 
 (defn prepare
   "A test out of the options: its workload, its nodes and a directory of its own."
-  [{:keys [workload nemesis faults-name client-kind nodes seed via] :as opts}]
+  [{:keys [workload nemesis faults-name nodes seed via] :as opts}]
   (let [opts (assoc opts
                     :jar (:jar opts jar)
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))
         run-name (str/join "-" (concat [workload] (or faults-name (map name nemesis))
-                                       (filter #{"java" "proxy" "nginx"} [client-kind via])
+                                       (when (shares-clients? opts) ["java"]) (filter #{"proxy" "nginx"} [via])
                                        (when (:etcd opts) ["reference"])))
         time (.format (LocalDateTime/now) (DateTimeFormatter/ofPattern "yyyyMMdd'T'HHmmss.SSS"))]
-    (merge opts
+    (merge (with-limits (merge opts (workload-of opts)))
            {:dir (.getAbsoluteFile (io/file "store" run-name time))}
-           (workload-of opts)
-           (limits opts)
            (select-keys opts [:more-time]))))
 
 (defn stored

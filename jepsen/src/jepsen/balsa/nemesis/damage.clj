@@ -5,11 +5,13 @@
             [clojure.string :as str]
             [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
+            [jepsen.balsa.kv :as kv]
             [jepsen.balsa.launch :as launch]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.nemesis.members :as members]
             [jepsen.balsa.random :as random])
-  (:import (java.io File RandomAccessFile)))
+  (:import (clojure.lang ExceptionInfo)
+           (java.io File RandomAccessFile)))
 
 (def ^:private page-bytes 4096)
 (def ^:private meta-pages 2)
@@ -47,12 +49,21 @@
   [test node]
   (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
 
+(defn- index-of-new-write
+  "Writes a key, and returns a log index that no server had before its damage, or nil if that fails."
+  [test]
+  (when-let [leader (db/leader test)]
+    (try
+      (kv/put! (db/url test leader) "operator/repair" "")
+      (:lastLogIndex (db/status test leader))
+      (catch ExceptionInfo _ nil))))
+
 (defn- await-repair
   "Waits until all servers are current, and deletes the quarantined stores as an operator would. Returns the proof."
   [{:keys [db] :as test} nodes]
   (run! #(db/status-soon test %) nodes)
-  (let [index (db/await! test "a leader" #(:lastLogIndex (db/leader-status test)))]
-    (db/await! test (str (str/join ", " nodes) " caught up") #(members/current? test (inc index))))
+  (let [index (db/await! test "a write" #(index-of-new-write test))]
+    (db/await! test (str (str/join ", " nodes) " caught up") #(members/current? test index)))
   (locking db
     (let [repaired (filterv #(seq (quarantined test %)) nodes)]
       (run! db/delete! (mapcat #(quarantined test %) nodes))

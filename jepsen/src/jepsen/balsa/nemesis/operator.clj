@@ -33,7 +33,7 @@
       (throw (ex-info (str "the backup lacks the acknowledged key " marker) {:anomaly? true})))
     :backup-verified))
 
-(defn- compact!
+(defn compact!
   "Turns history on, writes a key, and drops all older changes."
   [server]
   (kv/request! server "PUT" "/v1/history" {:body {:enabled true}})
