@@ -131,6 +131,8 @@
          ["client-election" [:kill :partition]]
          ["register" [:kill :lost-responses] {:client-kind "java"}]
          ["register" [:damage :power-held]]
+         ["bank" [:kill :partition] {:client-kind "java"}]
+         ["long-fork" [:pause :lost-responses] {:client-kind "java"}]
          ["cache" [:kill :partition] {:via "proxy"}]
          ["jetcd-election" [:partition]]
          ["jetcd-watch" [:quorum]]]))
