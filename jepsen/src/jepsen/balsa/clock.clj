@@ -24,10 +24,11 @@
 
 (def right
   "The setting of a clock that is as it should be."
-  "+0 x1")
+  "+0")
 
 (defn turn!
-  "Sets a node's clock: \"+3600 x1\" is an hour ahead, \"-60 x2\" a minute behind and twice as fast."
+  "Sets a node's clock: \"+3600\" is an hour ahead. Never add a rate such as \"x2\": libfaketime would then also distort the
+  JVM's monotonic waits, so that threads spin or never wake up."
   [test node offset]
   (let [file (setting test node)]
     (io/make-parents file)

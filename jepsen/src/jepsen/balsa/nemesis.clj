@@ -196,7 +196,7 @@
     (assoc op :proof (when (pos? delayed) {:delayed delayed}))))
 
 (defmethod invoke! :turn-clocks [test op]
-  (let [offset (str (random/one-of "+-") (random/one-of [10 60 3600 1000000]) (random/one-of [" x1" " x2" " x0.5"]))
+  (let [offset (str (random/one-of "+-") (random/one-of [10 60 3600 1000000]))
         nodes (targets test nil)]
     (run! #(clock/turn! test % offset) nodes)
     (assoc op :value [offset nodes])))
