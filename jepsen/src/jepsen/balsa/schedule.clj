@@ -3,6 +3,8 @@
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.health.attribution :as attribution]
+            [jepsen.balsa.health.liveness :as liveness]
             [jepsen.balsa.health.observer :as observer]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.nemesis :as nemesis]
@@ -27,8 +29,6 @@
         _ (progress/log! test (progress/fault done))
         done (cond-> (dissoc done :await)
                await (attempt #(assoc % :proof (await))))]
-    (when (seq (:proof done))
-      (swap! (:confirmed db) conj fault))
     (observer/record-with-servers! test (assoc done :done? true))))
 
 (def ^:private served-between-faults
@@ -51,8 +51,10 @@
 
 (defn- lasting-number
   "Returns how many lasting rounds of the fault precede this one, or nil if it is a short one. A lasting fault runs alone."
-  [{:keys [lasting]} fault round]
-  (when (and (even? round) (or lasting (flushes/faults fault)) (not (nemesis/background fault)))
+  [{:keys [db lasting]} fault round]
+  (when (if (flushes/faults fault)
+          (or (even? round) (not (@(:confirmed db) fault)))
+          (and lasting (even? round) (not (nemesis/background fault))))
     (quot round 2)))
 
 (defn- at-leader?
@@ -61,8 +63,17 @@
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
 
+(defn- confirm!
+  "Notes the fault as confirmed once it has had an effect, and the health checkers have judged it if they must."
+  [{:keys [db history] :as test} fault]
+  (when (and (not (@(:confirmed db) fault))
+             (some #(and (= fault (:fault %)) (seq (:proof %))) @history)
+             (or (not (flushes/faults fault))
+                 (not-any? #{fault} (mapcat #(:not-judged (% test @history)) [liveness/checker attribution/checker]))))
+    (swap! (:confirmed db) conj fault)))
+
 (defn- yields?
-  "Whether a fault that has taken effect leaves its room to one that has not yet."
+  "Whether a confirmed fault leaves its room to one that is not confirmed yet."
   [{:keys [db faults]} fault]
   (let [confirmed @(:confirmed db)
         competing (set (remove nemesis/background (keys faults)))]
@@ -106,5 +117,6 @@
         (if refused?
           (wait! 200 500)
           (wait! 1500 4000))
+        (confirm! test fault)
         (while (and (running?) (yields? test fault))
           (wait! 100 1000))))))
