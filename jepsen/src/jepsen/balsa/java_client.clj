@@ -133,11 +133,14 @@
         (some-> (:balancer shared) balancer/close!)))))
 
 (defn check-batches
-  "Counts the batches that the servers reported. Unknown if they were too few, although enough threads shared a client."
+  "Counts the batches that the servers reported. Unknown if they were too few, although enough threads shared a client for
+  gets or puts. The client batches no other calls."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
-        batches (reduce + (map (comp :value peek) (vals by-process)))]
-    (checker/verdict (or (<= batches-min batches) (< concurrency threads-per-client)) {:count batches} {})))
+        batches (reduce + (map (comp :value peek) (vals by-process)))
+        expected? (and (<= threads-per-client concurrency)
+                       (some (comp #{:get :put} :f) (history/calls (remove #(= :probe (:f %)) history))))]
+    (checker/verdict (or (<= batches-min batches) (not expected?)) {:count batches} {})))
 
 (defn unshared
   "Returns the workload with a Java client for each thread, so that no calls are batched."

@@ -60,9 +60,12 @@
     {:more-time 0} {:workload "lock", :more-time 0}))
 
 (deftest shared-clients-must-have-batched
-  (are [result concurrency counts]
-       (= result (java-client/check-batches {:concurrency concurrency}
-                                            (for [[pid n] counts] {:process :observer, :f :batches, :pid pid, :value n})))
-    {:valid? :unknown, :count 9} 10 [[1 5] [1 9]]
-    {:valid? true, :count 10} 10 [[1 5] [2 1] [1 9]]
-    {:valid? true, :count 0} 2 []))
+  (are [result concurrency call counts]
+       (= result (java-client/check-batches
+                  {:concurrency concurrency}
+                  (into [{:f :probe, :calls [{:f :put}]} {:f :write, :calls [{:f call}]}]
+                        (for [[pid n] counts] {:process :observer, :f :batches, :pid pid, :value n}))))
+    {:valid? :unknown, :count 9} 10 :put [[1 5] [1 9]]
+    {:valid? true, :count 10} 10 :get [[1 5] [2 1] [1 9]]
+    {:valid? true, :count 0} 10 :txn []
+    {:valid? true, :count 0} 2 :put []))
