@@ -25,7 +25,12 @@ public final class BackgroundLog {
     private final AtomicLong dropped = new AtomicLong();
     /** Its thread exits as soon as it is idle, so nothing needs closing. */
     private final Executor writer = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("balsa-client-log"));
+            0, 1, 1, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), BackgroundLog::newThread);
+
+    /** Keeps no factory, because a static log would then retain an application's class loader. */
+    private static Thread newThread(Runnable task) {
+        return new DaemonThreads("balsa-client-log").newThread(task);
+    }
 
     /** Queues a warning for the client's logger. */
     public void warn(String text, @Nullable Throwable cause) {
