@@ -3,7 +3,6 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.internal.call.BatchLane;
-import io.balsa.client.internal.protocol.Precondition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,13 +144,10 @@ final class OverlappingWritesTest {
     @ValueSource(booleans = {true, false})
     void retryAtAConnectionLimitDoesNotOverlap(boolean isClosed) {
         try (ScriptedCalls scripted = ScriptedCalls.warm(true)) {
-            CallOptions options = scripted.calls.options();
-            var call = KeyCalls.put("put", Key.of("first"), new byte[1], Precondition.NONE, options);
-            var first = CompletableFuture.runAsync(() -> scripted.calls.await(call));
-            List<ScriptedCalls.Sent> sent = new ArrayList<>();
-            Await.until(() -> sent.addAll(scripted.rest()));
+            var first = scripted.blockingPut("first");
             var second = scripted.put("second", CallOption.deadline(Duration.ofSeconds(1)));
-            Await.until(() -> sent.addAll(scripted.rest()));
+            List<ScriptedCalls.Sent> sent = new ArrayList<>(scripted.rest());
+            assertThat(sent).hasSize(2);
             if (isClosed) {
                 sent.get(1).respond(FakeServer.Response.drop());
             }

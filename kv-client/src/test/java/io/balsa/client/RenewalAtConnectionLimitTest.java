@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.Endpoint;
-import io.balsa.client.internal.protocol.Precondition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,10 +62,8 @@ final class RenewalAtConnectionLimitTest {
     /** Completes two threads' writes, and returns whether the second was sent before the first had its response. */
     private boolean writesOverlap() {
         client.rest();
-        var call = KeyCalls.put("put", Key.of("first"), new byte[1], Precondition.NONE, client.calls.options());
-        var first = CompletableFuture.supplyAsync(() -> client.calls.await(call));
-        List<ScriptedCalls.Sent> sent = new ArrayList<>();
-        Await.until(() -> sent.addAll(client.rest()));
+        var first = client.blockingPut("first");
+        List<ScriptedCalls.Sent> sent = new ArrayList<>(client.rest());
         var second = client.put("second");
         boolean overlaps = sent.addAll(client.rest());
         sent.get(0).respond(Response.written(2));
