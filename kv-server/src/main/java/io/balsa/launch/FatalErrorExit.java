@@ -81,7 +81,7 @@ final class FatalErrorExit {
     private synchronized void exitAfterUpdate(String reason) {
         try {
             LOG.error("halted because {}. Restart the server", reason);
-            log.flush();
+            log.flushBeforeExit();
         } finally {
             jvm.halt(ServerRunner.EXIT_HALTED);
         }
@@ -97,7 +97,7 @@ final class FatalErrorExit {
         try {
             long dropped = log.dropped();
             boolean isQueued = tryLog(reason, failure);
-            boolean isWritten = log.flush() && isQueued && log.dropped() == dropped;
+            boolean isWritten = log.flushBeforeExit() && isQueued && log.dropped() == dropped;
             if (!isWritten && !log.isWriting()) { // Standard error may hang along with the log.
                 writeLastResort();
             }

@@ -88,7 +88,7 @@ public final class ServerCommand implements Callable<Integer> {
                 Logging.console(),
                 () -> {
                     try {
-                        LogQueue.SERVER.flush();
+                        LogQueue.SERVER.flushBeforeExit();
                     } finally {
                         jvm.halt(ServerRunner.EXIT_HALTED);
                     }

@@ -20,7 +20,7 @@ final class ShutdownLimit {
         if (!hasEnded) {
             LOG.error("halted because the shutdown took more than {} s; check the disk", LIMIT.toSeconds());
         }
-        LogQueue.SERVER.flush();
+        LogQueue.SERVER.flushBeforeExit();
         if (!hasEnded) {
             Runtime.getRuntime().halt(ServerRunner.EXIT_HALTED);
         }

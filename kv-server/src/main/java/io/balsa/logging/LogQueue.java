@@ -20,6 +20,8 @@ public final class LogQueue {
     private static final long STALL_MILLIS = 2_000;
 
     private static final long FLUSH_MILLIS_MAX = 5_000;
+    /** The end of the last flush, in which only errors are written. */
+    private static final long ERRORS_ONLY_MILLIS = 1_500;
 
     /** The queue of the server log, which all servers of a process share. */
     public static final LogQueue SERVER = new LogQueue(
@@ -33,6 +35,8 @@ public final class LogQueue {
     private long finished;
     private long dropped;
     private long unreported;
+    private boolean isExiting;
+    private long errorsOnlyFromNanos;
 
     private volatile @Nullable Thread writer;
     private volatile boolean isWriting;
@@ -61,7 +65,7 @@ public final class LogQueue {
         if (appender == null) {
             appender = start();
         }
-        appender.doAppend(line);
+        appender.doAppend(isError ? line : () -> writeUnlessLate(line));
         accepted++;
     }
 
@@ -72,6 +76,16 @@ public final class LogQueue {
         if (wasIdle) {
             await(millis);
         }
+    }
+
+    private void writeUnlessLate(Runnable line) {
+        synchronized (this) {
+            if (isExiting && System.nanoTime() - errorsOnlyFromNanos >= 0) {
+                drop(1);
+                return;
+            }
+        }
+        line.run();
     }
 
     private void drop(long lines) {
@@ -95,6 +109,16 @@ public final class LogQueue {
     public synchronized boolean flush() {
         await(FLUSH_MILLIS_MAX);
         return finished == accepted;
+    }
+
+    /** Like {@link #flush}, but drops other lines when time runs out, so that a slow log still gets the cause of a halt. */
+    @CanIgnoreReturnValue
+    public synchronized boolean flushBeforeExit() {
+        if (!isExiting) {
+            isExiting = true;
+            errorsOnlyFromNanos = System.nanoTime() + (FLUSH_MILLIS_MAX - ERRORS_ONLY_MILLIS) * 1_000_000;
+        }
+        return flush();
     }
 
     private synchronized void await(long millisMax) {

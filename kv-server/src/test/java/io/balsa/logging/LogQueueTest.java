@@ -59,6 +59,19 @@ final class LogQueueTest {
     }
 
     @Test
+    @Tag("slow")
+    void slowLogGetsTheErrorBehindABacklogBeforeAnExit() {
+        queue.add(() -> written.add("first"), false);
+        for (int i = 0; i < 100; i++) {
+            queue.add(LogQueueTest::writeSlowly, false);
+        }
+        queue.add(() -> written.add("halted"), true);
+        assertThat(queue.flushBeforeExit()).isTrue();
+        assertThat(queue.dropped()).isBetween(50L, 99L);
+        assertThat(written).containsExactly("first", "halted", "dropped " + queue.dropped());
+    }
+
+    @Test
     void progressDoesNotExtendAWaitBeyondItsLimit() {
         queue.addAndWait(() -> writeRepeatedly(50), 300);
         assertThat(written).isEmpty();
