@@ -20,8 +20,8 @@ public final class LogQueue {
     private static final long STALL_MILLIS = 2_000;
 
     private static final long FLUSH_MILLIS_MAX = 5_000;
-    /** The end of the last flush, in which only errors are written. */
-    private static final long ERRORS_ONLY_MILLIS = 1_500;
+    /** After this much of the last flush, the lines ahead of an error are skipped. */
+    private static final long SKIP_AFTER_MILLIS = 2_000;
 
     /** The queue of the server log, which all servers of a process share. */
     public static final LogQueue SERVER = new LogQueue(
@@ -36,7 +36,9 @@ public final class LogQueue {
     private long dropped;
     private long unreported;
     private boolean isExiting;
-    private long errorsOnlyFromNanos;
+    private long skipFromNanos;
+    /** The value of {@link #accepted} after the latest error. */
+    private long latestError;
 
     private volatile @Nullable Thread writer;
     private volatile boolean isWriting;
@@ -67,6 +69,7 @@ public final class LogQueue {
         }
         appender.doAppend(isError ? line : () -> writeUnlessLate(line));
         accepted++;
+        latestError = isError ? accepted : latestError;
     }
 
     /** Queues a line, and waits up to {@code millis} for it to be written, unless the log is already behind. */
@@ -80,8 +83,8 @@ public final class LogQueue {
 
     private void writeUnlessLate(Runnable line) {
         synchronized (this) {
-            if (isExiting && System.nanoTime() - errorsOnlyFromNanos >= 0) {
-                drop(1);
+            if (isExiting && finished < latestError && System.nanoTime() - skipFromNanos >= 0) {
+                unreported++; // Not counted in dropped(), which tells a halting caller whether its error was lost.
                 return;
             }
         }
@@ -111,13 +114,11 @@ public final class LogQueue {
         return finished == accepted;
     }
 
-    /** Like {@link #flush}, but drops other lines when time runs out, so that a slow log still gets the cause of a halt. */
+    /** Like {@link #flush}, but skips a long backlog ahead of an error, so that a slow log gets the cause of a halt. */
     @CanIgnoreReturnValue
     public synchronized boolean flushBeforeExit() {
-        if (!isExiting) {
-            isExiting = true;
-            errorsOnlyFromNanos = System.nanoTime() + (FLUSH_MILLIS_MAX - ERRORS_ONLY_MILLIS) * 1_000_000;
-        }
+        isExiting = true;
+        skipFromNanos = System.nanoTime() + SKIP_AFTER_MILLIS * 1_000_000;
         return flush();
     }
 

@@ -14,8 +14,13 @@ import org.junit.jupiter.api.Test;
 
 final class LogQueueTest {
     private final Queue<String> written = new ConcurrentLinkedQueue<>();
-    private final LogQueue queue = new LogQueue(count -> written.add("dropped " + count));
+    private final LogQueue queue = new LogQueue(this::reportDrops);
     private final Semaphore reader = new Semaphore(0);
+
+    /** Like the server's report, it passes through the queue. */
+    private void reportDrops(long count) {
+        queue.add(() -> written.add("dropped " + count), false);
+    }
 
     @AfterEach
     void close() {
@@ -66,9 +71,22 @@ final class LogQueueTest {
             queue.add(LogQueueTest::writeSlowly, false);
         }
         queue.add(() -> written.add("halted"), true);
+        queue.add(() -> written.add("last"), false);
         assertThat(queue.flushBeforeExit()).isTrue();
-        assertThat(queue.dropped()).isBetween(50L, 99L);
-        assertThat(written).containsExactly("first", "halted", "dropped " + queue.dropped());
+        assertThat(String.join(", ", written)).matches("first, halted, last, dropped [789]\\d");
+        assertThat(queue.dropped()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void exitSkipsNothingUnlessAnErrorWaits() {
+        queue.add(() -> written.add("earlier error"), true);
+        for (int i = 0; i < 25; i++) {
+            queue.add(LogQueueTest::writeSlowly, false);
+        }
+        queue.add(() -> written.add("shut down"), false);
+        assertThat(queue.flushBeforeExit()).isTrue();
+        assertThat(written).containsExactly("earlier error", "shut down");
     }
 
     @Test
