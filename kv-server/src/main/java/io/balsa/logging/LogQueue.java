@@ -117,8 +117,10 @@ public final class LogQueue {
     /** Like {@link #flush}, but skips a long backlog ahead of an error, so that a slow log gets the cause of a halt. */
     @CanIgnoreReturnValue
     public synchronized boolean flushBeforeExit() {
-        isExiting = true;
-        skipFromNanos = System.nanoTime() + SKIP_AFTER_MILLIS * 1_000_000;
+        if (!isExiting) { // The first caller ends the process, so later ones must not postpone the skipping.
+            isExiting = true;
+            skipFromNanos = System.nanoTime() + SKIP_AFTER_MILLIS * 1_000_000;
+        }
         return flush();
     }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +74,7 @@ final class LogQueueTest {
         }
         queue.add(() -> written.add("halted"), true);
         queue.add(() -> written.add("last"), false);
+        CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS).execute(queue::flushBeforeExit);
         assertThat(queue.flushBeforeExit()).isTrue();
         assertThat(String.join(", ", written)).matches("first, halted, last, dropped [789]\\d");
         assertThat(queue.dropped()).isZero();
