@@ -1,4 +1,4 @@
-(defproject io.balsa/jepsen "0.7.0"
+(defproject io.balsa/jepsen "0.8.0-SNAPSHOT"
   :description "The workloads of this module under Jepsen's own library, for those who have five machines"
   :license {:name "Apache-2.0"}
   ;; From 0.3.12 on a kill finds no process, and the test passes without a fault.
