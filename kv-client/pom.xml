@@ -302,14 +302,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-2dc84e28</id>
+            <id>api-of-684cc5bc</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/2dc84e28.jar</path>
+                  <path>${project.basedir}/src/released/684cc5bc.jar</path>
                 </file>
               </oldVersion>
             </configuration>

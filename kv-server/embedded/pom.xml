@@ -156,14 +156,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-2dc84e28</id>
+            <id>api-of-684cc5bc</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/2dc84e28.jar</path>
+                  <path>${project.basedir}/src/released/684cc5bc.jar</path>
                 </file>
               </oldVersion>
             </configuration>

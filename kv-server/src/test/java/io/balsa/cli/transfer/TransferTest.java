@@ -311,7 +311,8 @@ final class TransferTest {
                 "fd771f8f",
                 "971c0307",
                 "c2f4f8b2",
-                "2dc84e28")) {
+                "2dc84e28",
+                "684cc5bc")) {
             String backup = "src/test/resources/released/" + release + "/all.backup";
             server.load(server.balsa("export", "--backup", backup).succeeded().out())
                     .succeeded();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes transactions, leases, locks, users, roles, tokens, history and write sessions, and collects the requests that verify them later. */
+/** Writes transactions, leases, locks, users, roles, tokens, history, write sessions and step-downs, and collects the requests that verify them later. */
 public final class CoordinationData {
     /** Lease time passes only while a server leads, so a recording does not age. */
     private static final String TTL = "60m";
@@ -22,6 +22,7 @@ public final class CoordinationData {
     private final boolean hasVersion7;
     private final boolean hasVersion8;
     private final boolean hasVersion9;
+    private final boolean hasVersion10;
     private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
@@ -36,6 +37,7 @@ public final class CoordinationData {
         this.hasVersion7 = Releases.hasVersion7(released.name());
         this.hasVersion8 = Releases.hasVersion8(released.name());
         this.hasVersion9 = Releases.hasVersion9(released.name());
+        this.hasVersion10 = Releases.hasVersion10(released.name());
         this.etcdPort = Ports.free();
     }
 
@@ -96,6 +98,26 @@ public final class CoordinationData {
         if (hasVersion9) {
             writeSessions(server, name);
         }
+        if (hasVersion10) {
+            stepDown(server, name + "-moved");
+        }
+    }
+
+    /** Leaves a lock with an earlier holder in its history, a holder that was asked to step down, and a waiter. */
+    private void stepDown(ServerProcess server, String name) throws IOException, InterruptedException {
+        String lock = "/v1/locks/" + name;
+        List<String> fences = new ArrayList<>();
+        for (String value : List.of("first", "second", "third")) {
+            String body = "{\"ttl\":\"" + TTL + "\",\"value\":\"" + value + "\"}";
+            Exchange queued = Exchange.of("POST " + lock + "?queue", body).succeedAt(server);
+            fences.add(queued.field(fences.isEmpty() ? "fence" : "lease"));
+        }
+        Exchange.of("DELETE " + lock + "?fence=" + fences.get(0), "", "Idempotency-Key: reason/" + fences.get(0) + "/failed/crashed")
+                .succeedAt(server);
+        Exchange.of("POST /v1/step-down?name=" + name + "&fence=" + fences.get(1), "")
+                .succeedAt(server);
+        reads.add(Exchange.of("GET /v1/lock-history?name=" + name, ""));
+        writes.add(Exchange.of("POST /v1/leases/" + fences.get(1) + "/keepalive", ""));
     }
 
     /** Leaves two sessions, with a small and a large outcome. The first write of each has been superseded. */

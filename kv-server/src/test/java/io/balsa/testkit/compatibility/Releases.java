@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 public final class Releases {
     public static final String FIRST = "2a941bb";
-    public static final String NEWEST = "2dc84e28";
+    public static final String NEWEST = "684cc5bc";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     public static final String RESTORED_REVISION = "7000000000000000";
@@ -60,6 +60,11 @@ public final class Releases {
     public static boolean hasVersion9(String commit) {
         return hasVersion8(commit)
                 && !List.of("fd771f8f", "971c0307", "c2f4f8b2").contains(commit);
+    }
+
+    /** Returns whether the release has command version 10: step-downs, and the reasons in the lock history. */
+    public static boolean hasVersion10(String commit) {
+        return hasVersion9(commit) && !commit.equals("2dc84e28");
     }
 
     /** Returns whether the release predates transactions, leases, locks, users and backups. */

@@ -167,7 +167,9 @@ final class RollingUpgrade implements AutoCloseable {
             violations.addAll(StepDownCheck.run(server(current, "n1"), released, current, work));
         }
         released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        violations.addAll(checkStateIsRejected("uses commands of version " + (hasSessions() ? 10 : 9)));
+        if (!Releases.hasVersion10(released.name())) {
+            violations.addAll(checkStateIsRejected("uses commands of version " + (hasSessions() ? 10 : 9)));
+        }
         return violations;
     }
 
