@@ -149,7 +149,7 @@ final class Calls implements AutoCloseable {
         this.sender = batching
                 ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
                 : Sender.unbatched(transport::open);
-        this.renewals = new RenewalSenders(transport::openUrgent, clock, batching, this::makeRoomForRenewal);
+        this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
         MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, clock);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
@@ -179,13 +179,6 @@ final class Calls implements AutoCloseable {
                 callbacks.dropObsolete();
             }
         });
-    }
-
-    /** At a limit on connections, the second connection of overlapping writes must not cost a lease. */
-    private void makeRoomForRenewal(Endpoint server) {
-        if (sender.pauseOverlaps(server)) {
-            transport.closeSurplus(server);
-        }
     }
 
     private void clusterReplaced() {
@@ -368,7 +361,7 @@ final class Calls implements AutoCloseable {
     private <T> T await(Call<T> call, Endpoints targets) {
         checkMayBlock(call.operation().name());
         ObservedCall observed = observers.callStarted(call.operation(), false);
-        Invocation<T> invocation = invocation(call, targets, sender.forBlockingCalls(), observed);
+        Invocation<T> invocation = invocation(call, targets, sender, observed);
         CompletableFuture<T> result = run(invocation, observed, call, Receiver.THREAD);
         try {
             return FutureWaits.get(result, invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS);

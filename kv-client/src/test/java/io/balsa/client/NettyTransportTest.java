@@ -98,50 +98,6 @@ final class NettyTransportTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void surplusConnectionIsClosedOnceItIsIdle(boolean isIdle) throws Exception {
-        try (ServerSocket server = FakeServer.blackHole();
-                HttpTransport transport = transport(2)) {
-            Endpoint endpoint = Endpoint.parse(FakeServer.url(server));
-            Exchange first = transport.open(endpoint, put("/first", ""));
-            first.start();
-            try (Socket kept = server.accept()) {
-                Exchange second = transport.open(endpoint, put("/second", ""));
-                second.start();
-                try (Socket surplus = server.accept()) {
-                    if (isIdle) {
-                        respond(surplus, second);
-                        transport.closeSurplus(endpoint);
-                    } else {
-                        transport.closeSurplus(endpoint);
-                        respond(surplus, second);
-                    }
-                    assertThat(surplus.getInputStream().read()).isEqualTo(-1);
-                }
-                respond(kept, first);
-
-                transport.closeSurplus(endpoint);
-                Exchange third = transport.open(endpoint, put("/third", ""));
-                third.start();
-                respond(kept, third);
-            }
-        }
-    }
-
-    /** Reads a request without a body, and waits until the client has the response. */
-    private static void respond(Socket socket, Exchange exchange) throws Exception {
-        socket.setSoTimeout(10_000);
-        StringBuilder head = new StringBuilder();
-        while (head.indexOf("\r\n\r\n") < 0) {
-            int next = socket.getInputStream().read();
-            assertThat(next).isNotNegative();
-            head.append((char) next);
-        }
-        socket.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-        assertThat(exchange.reply().get().status()).isEqualTo(200);
-    }
-
     /** Again and again, at whatever moment between the start and the answer it comes. */
     @Test
     void abortedRequestReportsWhetherItWasSentAndDoesNotBlockTheNextRequest() throws Exception {

@@ -12,7 +12,6 @@ import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.TimerThread;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -30,9 +29,6 @@ final class ScriptedCalls implements AutoCloseable {
     final ManualClock clock = new ManualClock();
     final Endpoints endpoints;
     final Calls calls;
-    /** The servers whose surplus connections the client has closed. */
-    final Queue<Endpoint> trimmed = new ConcurrentLinkedQueue<>();
-
     private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
 
     ScriptedCalls(boolean usesSessions, String... urls) {
@@ -69,16 +65,6 @@ final class ScriptedCalls implements AutoCloseable {
                 KeyCalls.put("put", Key.of(key), new byte[1], Precondition.NONE, calls.options(options)));
     }
 
-    /** Starts a put on its own thread, and returns once that thread has left the call path to wait for the result. */
-    CompletableFuture<PutResult> blockingPut(String key) {
-        var call = KeyCalls.put("put", Key.of(key), new byte[1], Precondition.NONE, calls.options());
-        return CompletableFuture.supplyAsync(() -> calls.await(call), task -> {
-            Thread caller = new Thread(task, "blocking-put");
-            caller.start();
-            Await.until(() -> !unseen.isEmpty() && caller.getState() == Thread.State.TIMED_WAITING);
-        });
-    }
-
     CompletableFuture<Optional<KeyValue>> get(String key) {
         return calls.startBlocking(KeyCalls.get(Key.of(key), calls.options()));
     }
@@ -98,10 +84,8 @@ final class ScriptedCalls implements AutoCloseable {
 
     /** Returns all requests that the test has not seen. */
     List<Sent> rest() {
-        List<Sent> rest = new ArrayList<>();
-        for (Sent sent = unseen.poll(); sent != null; sent = unseen.poll()) {
-            rest.add(sent);
-        }
+        List<Sent> rest = List.copyOf(unseen);
+        unseen.clear();
         return rest;
     }
 
@@ -190,11 +174,6 @@ final class ScriptedCalls implements AutoCloseable {
         @Override
         public Exchange open(Endpoint endpoint, Request request) {
             return new Sent(endpoint, request);
-        }
-
-        @Override
-        public void closeSurplus(Endpoint endpoint) {
-            trimmed.add(endpoint);
         }
 
         @Override

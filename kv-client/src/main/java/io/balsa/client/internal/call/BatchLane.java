@@ -33,22 +33,10 @@ public final class BatchLane {
     private static final int CAUTIOUS_BYTES_MAX = 8 << 10;
 
     /**
-     * The maximum number of concurrent requests. While one is in flight, another is sent only if its batch is full,
-     * or by {@link #mayOverlap}. Lease renewals have separate limits.
+     * The maximum number of concurrent requests. While one is in flight, another is sent only if its batch is full.
+     * Lease renewals have separate limits.
      */
     static final int REQUESTS_MAX = 4;
-
-    /** After more than two calls were open at once, this many calls do not overlap. */
-    public static final int CROWDED_CALLS = 16;
-
-    /** How long writes do not overlap after a failure or timeout, which a limit on connections may have caused. */
-    public static final Duration OVERLAP_PAUSE = Duration.ofMinutes(1);
-
-    /** The pause doubles up to this time while failures recur, because each new overlap may stall a write. */
-    private static final Duration OVERLAP_PAUSE_MAX = Duration.ofHours(1);
-
-    /** A larger write does not overlap another, because they could compete for a slow link. */
-    private static final int OVERLAP_BYTES_MAX = 32 << 10;
 
     /** Limits the writes with IDs that pile up at a paused server, whose sessions could evict each other. */
     public static final int SESSIONS_MAX = 8 * OPERATIONS_MAX;
@@ -92,10 +80,6 @@ public final class BatchLane {
     /** Whether a write that cannot be repeated has been queued since the queue was last empty. */
     private boolean hasUnrepeatable;
 
-    private int crowdedCallsLeft;
-    private long overlapPauseNanos;
-    private long overlapsFromNanos;
-    private long overlappedAtNanos;
     private boolean sending;
     /** The slot of the latest empty batch that tests a format, or null. */
     private @Nullable Slot test;
@@ -114,8 +98,6 @@ public final class BatchLane {
         this.timer = timer;
         this.delivery = delivery;
         this.paused = paused;
-        this.overlapsFromNanos = timer.nanoTime();
-        this.overlappedAtNanos = overlapsFromNanos - OVERLAP_PAUSE.toNanos();
         this.formats = new BatchFormatChoice(endpoint, queue, features);
     }
 
@@ -124,7 +106,6 @@ public final class BatchLane {
             hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
             waiting.add(exchange);
             waitingBytes += exchange.batchEntry.bytesMax();
-            crowdedCallsLeft = isCrowded() ? CROWDED_CALLS : Math.max(0, crowdedCallsLeft - 1);
         }
         sendPending();
     }
@@ -165,10 +146,7 @@ public final class BatchLane {
                 sending = false;
                 return false;
             }
-            slot = new Slot(next);
-            if (!next.isEmpty() && mayOverlap()) {
-                overlappedAtNanos = slot.takenAtNanos;
-            }
+            slot = new Slot();
             slots.add(slot);
             test = needsTest ? slot : null;
         }
@@ -235,47 +213,7 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= OPERATIONS_MAX || waitingBytes >= BYTES_MAX;
-        return (requests == 0 || (requests < REQUESTS_MAX && isFull) || mayOverlap()) && sessionsInUse() < SESSIONS_MAX;
-    }
-
-    /**
-     * Returns whether a write may overlap another thread's. Two callers cannot form a batch, but more callers gain more from one.
-     * The second write must be retryable, so that a failover fails no additional call. Guarded by this.
-     */
-    private boolean mayOverlap() {
-        return queue == BatchEntry.Queue.WRITES
-                && crowdedCallsLeft == 0
-                && slots.size() == 1
-                && slots.element().isBlocking
-                && !hasUnrepeatable
-                && waitingBytes <= OVERLAP_BYTES_MAX
-                && timer.nanoTime() - overlapsFromNanos >= 0;
-    }
-
-    /** Returns whether an overlap's connection may still be open. The pool closes idle ones well within this time. */
-    synchronized boolean hasOverlappedRecently() {
-        return timer.nanoTime() - overlappedAtNanos < OVERLAP_PAUSE.toNanos();
-    }
-
-    /** Returns whether a limit on connections may have caused this response, or the lack of one. */
-    static boolean mayBeAtLimit(HttpTransport.@Nullable Reply reply) {
-        return reply == null || reply.status() == 429 || reply.status() >= 500;
-    }
-
-    synchronized void pauseOverlaps() {
-        long now = timer.nanoTime();
-        long resumedNanos = now - overlapsFromNanos;
-        if (resumedNanos >= overlapPauseNanos) {
-            overlapPauseNanos = OVERLAP_PAUSE.toNanos();
-        } else if (resumedNanos >= 0) {
-            overlapPauseNanos = Math.min(2 * overlapPauseNanos, OVERLAP_PAUSE_MAX.toNanos());
-        }
-        overlapsFromNanos = now + overlapPauseNanos;
-    }
-
-    // Guarded by this.
-    private boolean isCrowded() {
-        return slots.size() > 1 || waiting.size() + (slots.isEmpty() ? 0 : slots.element().calls) > 2;
+        return (requests == 0 || (requests < REQUESTS_MAX && isFull)) && sessionsInUse() < SESSIONS_MAX;
     }
 
     // Guarded by this.
@@ -291,13 +229,10 @@ public final class BatchLane {
     private void sendAlone(BatchedExchange exchange, Slot slot) {
         HttpTransport.Exchange request =
                 transport.open(endpoint, exchange.operation.request().get());
-        if (!exchange.assignRequest(request, new SentAlone(this, request, slot))) {
+        if (!exchange.assignRequest(request, new SentAlone(request, slot))) {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
-            if (mayBeAtLimit(reply)) {
-                pauseOverlaps();
-            }
             slot.release();
             exchange.end(reply, failure);
         });
@@ -305,14 +240,12 @@ public final class BatchLane {
         request.start();
     }
 
-    private record SentAlone(BatchLane lane, HttpTransport.Exchange request, Slot slot)
-            implements BatchedExchange.Carrier {
+    private record SentAlone(HttpTransport.Exchange request, Slot slot) implements BatchedExchange.Carrier {
         @Override
         public void abandoned() {} // The operation aborts its own request.
 
         @Override
         public void markOverdue() {
-            lane.pauseOverlaps(); // A proxy at its limit may queue the connection instead of closing it.
             request.markOverdue();
             slot.release();
         }
@@ -337,17 +270,8 @@ public final class BatchLane {
     /** A permit for one in-flight request. It is released on the response or after a timeout, and each may let the next request start. */
     private final class Slot {
         private final long takenAtNanos = timer.nanoTime();
-        private final int calls;
-        /** Whether its only call blocks a thread. An asynchronous call must not be overtaken by its caller's next one. */
-        private final boolean isBlocking;
-
         private Runnable disarm = () -> {};
         private boolean released;
-
-        Slot(List<BatchedExchange> operations) {
-            calls = operations.size();
-            isBlocking = calls == 1 && operations.get(0).isBlocking;
-        }
 
         synchronized void releaseAfter(Duration time) {
             disarm.run();

@@ -24,7 +24,6 @@ final class BatchedExchange implements HttpTransport.Exchange {
 
     final Operation<?> operation;
     final BatchEntry batchEntry;
-    final boolean isBlocking;
     private final BatchLane lane;
     private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
 
@@ -34,11 +33,10 @@ final class BatchedExchange implements HttpTransport.Exchange {
     private HttpTransport.@Nullable Exchange alone;
     private @Nullable Carrier carrier;
 
-    BatchedExchange(BatchLane lane, Operation<?> operation, BatchEntry batchEntry, boolean isBlocking) {
+    BatchedExchange(BatchLane lane, Operation<?> operation, BatchEntry batchEntry) {
         this.lane = lane;
         this.operation = operation;
         this.batchEntry = batchEntry;
-        this.isBlocking = isBlocking;
     }
 
     @Override

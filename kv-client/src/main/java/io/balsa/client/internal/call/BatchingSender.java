@@ -56,11 +56,6 @@ public final class BatchingSender implements Sender {
 
     @Override
     public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
-        return open(endpoint, operation, cluster, false);
-    }
-
-    private HttpTransport.Exchange open(
-            Endpoint endpoint, Operation<?> operation, Cluster cluster, boolean isBlocking) {
         BatchEntry batchEntry = operation.batchEntry();
         if (batchEntry == null) {
             return transport.open(endpoint, operation.request().get().expecting(cluster));
@@ -75,12 +70,7 @@ public final class BatchingSender implements Sender {
                         delivery,
                         cluster.features(),
                         () -> stopped || collecting.get() > 0));
-        return new BatchedExchange(lane, operation, batchEntry, isBlocking);
-    }
-
-    @Override
-    public Sender forBlockingCalls() {
-        return (endpoint, operation, cluster) -> open(endpoint, operation, cluster, true);
+        return new BatchedExchange(lane, operation, batchEntry);
     }
 
     @Override
@@ -92,18 +82,6 @@ public final class BatchingSender implements Sender {
             collecting.decrementAndGet();
             lanes.values().forEach(BatchLane::sendPending);
         }
-    }
-
-    @Override
-    public boolean pauseOverlaps(Endpoint endpoint) {
-        boolean hasOverlapped = false;
-        for (Map.Entry<LaneKey, BatchLane> lane : lanes.entrySet()) {
-            if (lane.getKey().endpoint().equals(endpoint)) {
-                lane.getValue().pauseOverlaps();
-                hasOverlapped |= lane.getValue().hasOverlappedRecently();
-            }
-        }
-        return hasOverlapped;
     }
 
     @Override

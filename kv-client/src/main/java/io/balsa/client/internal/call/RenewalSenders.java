@@ -6,7 +6,6 @@ import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Scheduler;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +19,8 @@ public final class RenewalSenders {
     private final Sender batches;
     private final Sender alone;
     private final Semaphore aloneSlots = new Semaphore(ALONE_MAX);
-    private final Consumer<Endpoint> makeRoom;
 
-    /**
-     * Creates the senders.
-     *
-     * @param makeRoom receives a server at which a renewal may lack a connection; must not block or run callbacks
-     */
-    public RenewalSenders(
-            BatchingSender.Opener transport, Scheduler timer, boolean batching, Consumer<Endpoint> makeRoom) {
-        this.makeRoom = makeRoom;
+    public RenewalSenders(BatchingSender.Opener transport, Scheduler timer, boolean batching) {
         this.alone = Sender.unbatched(transport);
         this.batches = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver) : alone;
     }
@@ -58,21 +49,10 @@ public final class RenewalSenders {
 
         @Override
         public HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
-            HttpTransport.Exchange exchange = openAttempt(endpoint, operation, cluster);
-            var unused = exchange.reply().whenComplete((reply, failure) -> {
-                if (BatchLane.mayBeAtLimit(reply)) {
-                    makeRoom.accept(endpoint);
-                }
-            });
-            return exchange;
-        }
-
-        private HttpTransport.Exchange openAttempt(Endpoint endpoint, Operation<?> operation, Cluster cluster) {
             if (oldest == null || oldest.reply().isDone()) {
                 oldest = batches.open(endpoint, operation, cluster);
                 return oldest;
             }
-            makeRoom.accept(endpoint); // A proxy at its limit may have queued the overdue attempt's connection.
             // A renewal that has just failed alone is probably a slow one, so it leaves its slot to another.
             wasAlone = !wasAlone && aloneSlots.tryAcquire();
             if (!wasAlone) {

@@ -10,19 +10,9 @@ public interface Sender {
     /** Creates an exchange with {@code endpoint} without starting it. */
     HttpTransport.Exchange open(Endpoint endpoint, Operation<?> operation, Cluster cluster);
 
-    /** Returns the sender for calls whose thread waits for the result, and so cannot start a later call meanwhile. */
-    default Sender forBlockingCalls() {
-        return this;
-    }
-
     /** Runs a task, which must not block, and lets the operations that it starts share a batch. */
     default void together(Runnable task) {
         task.run();
-    }
-
-    /** Pauses the overlapping of writes to a server. Returns whether a recent overlap may still hold a connection. */
-    default boolean pauseOverlaps(Endpoint endpoint) {
-        return false;
     }
 
     /** Stops sending queued operations. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pool of connections to one endpoint. A bounded number of exchanges run at a time, each with exclusive use of a
  * connection until its response is complete. The others wait in a queue, which the caller must bound, and are skipped
- * if they are aborted. Except for {@link #enter}, {@link #abandon}, {@link #markOverdue}, {@link #closeSurplus} and
- * {@link #connect}, all methods are confined to the event loop.
+ * if they are aborted. Except for {@link #enter}, {@link #abandon}, {@link #markOverdue} and {@link #connect}, all
+ * methods are confined to the event loop.
  */
 final class ConnectionPool {
     /** The idle timeout. It is well below the servers' own, so that no request races with a server's idle close. */
@@ -49,7 +49,6 @@ final class ConnectionPool {
 
     private long checkedAtNanos = System.nanoTime();
     private boolean isIdleCheckScheduled;
-    private boolean closesSurplusOnRelease;
 
     ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, Consumer<HttpHeaders> onResponse) {
         this.onResponse = onResponse;
@@ -85,24 +84,6 @@ final class ConnectionPool {
                 serve();
             }
         });
-    }
-
-    /** Closes idle connections until only one connection is left. If several are in use, repeats that once one is free. */
-    void closeSurplus() {
-        try {
-            loop.execute(() -> {
-                closeIdleSurplus();
-                closesSurplusOnRelease = busy.size() > 1;
-            });
-        } catch (RejectedExecutionException ended) {
-            // The event loop has shut down and closed all connections.
-        }
-    }
-
-    private void closeIdleSurplus() {
-        while (idle.size() > (busy.isEmpty() ? 1 : 0)) {
-            idle.removeLast().close();
-        }
     }
 
     private void avoidAddressOf(NettyExchange exchange, Consumer<Connection> then) {
@@ -244,10 +225,6 @@ final class ConnectionPool {
             var unused = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
         }
         releaseSlot(finished);
-        if (closesSurplusOnRelease) {
-            closesSurplusOnRelease = false;
-            closeIdleSurplus();
-        }
     }
 
     /**

@@ -21,9 +21,6 @@ public interface HttpTransport extends AutoCloseable {
         return open(endpoint, request);
     }
 
-    /** Closes the idle ordinary connections to a server, except its last one, to make room for an urgent one. */
-    default void closeSurplus(Endpoint endpoint) {}
-
     /** Is told on the I/O thread what the headers of each response say about the server. */
     interface ResponseListener {
         /**

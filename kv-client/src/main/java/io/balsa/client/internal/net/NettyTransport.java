@@ -84,11 +84,6 @@ public final class NettyTransport implements HttpTransport {
     }
 
     @Override
-    public void closeSurplus(Endpoint endpoint) {
-        main.connections(endpoint).closeSurplus();
-    }
-
-    @Override
     public void onResponse(HttpTransport.ResponseListener newListener) {
         listener = newListener;
     }

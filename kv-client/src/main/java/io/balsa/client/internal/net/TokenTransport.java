@@ -30,11 +30,6 @@ public final class TokenTransport implements HttpTransport {
     }
 
     @Override
-    public void closeSurplus(Endpoint endpoint) {
-        delegate.closeSurplus(endpoint);
-    }
-
-    @Override
     public Stream stream(Endpoint endpoint, Request request) {
         return delegate.stream(endpoint, withToken(request));
     }
