@@ -16,17 +16,14 @@ import io.balsa.client.Txn;
 import io.balsa.client.TypedListener;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
+import io.balsa.testkit.ConnectedMethods;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -44,9 +41,6 @@ final class BlockingMethods {
             + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
             + "|LeaderElection\\.(isLeader|rejection|lastError|checkFailure|stepDown)"
             + "|CachedPrefix\\.(get|snapshot|revision|staleFor|wasEmptied|close)");
-
-    /** A class can reach the servers only if it has a field of one of these types. */
-    private static final Pattern CONNECTED = Pattern.compile("Calls|Leases|Watch(es)?|BalsaClient|DistributedLock");
 
     private static final Codec<String> TEXT =
             Codec.of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
@@ -68,25 +62,9 @@ final class BlockingMethods {
     }
 
     static List<Method> all() throws IOException, ClassNotFoundException {
-        List<Class<?>> types = new ArrayList<>();
-        try (var files =
-                Files.newDirectoryStream(Path.of("../kv-client/src/main/java/io/balsa/client"), "[A-Z]*.java")) {
-            for (Path file : files) {
-                types.add(Class.forName(
-                        "io.balsa.client." + file.getFileName().toString().replace(".java", "")));
-            }
-        }
-        return types.stream()
-                .filter(type -> Modifier.isPublic(type.getModifiers()))
-                .filter(type -> Stream.of(type.getDeclaredFields())
-                        .anyMatch(field -> CONNECTED
-                                .matcher(field.getType().getSimpleName())
-                                .matches()))
-                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
+        return ConnectedMethods.all().stream()
                 .filter(method -> method.getReturnType() != CompletableFuture.class)
                 .filter(method -> !LOCAL.matcher(nameOf(method)).matches())
-                .sorted(Comparator.comparing(Method::toString))
                 .toList();
     }
 

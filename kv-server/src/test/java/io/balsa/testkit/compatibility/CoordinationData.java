@@ -112,7 +112,10 @@ public final class CoordinationData {
             Exchange queued = Exchange.of("POST " + lock + "?queue", body).succeedAt(server);
             fences.add(queued.field(fences.isEmpty() ? "fence" : "lease"));
         }
-        Exchange.of("DELETE " + lock + "?fence=" + fences.get(0), "", "Idempotency-Key: reason/" + fences.get(0) + "/failed/crashed")
+        Exchange.of(
+                        "DELETE " + lock + "?fence=" + fences.get(0),
+                        "",
+                        "Idempotency-Key: reason/" + fences.get(0) + "/failed/crashed")
                 .succeedAt(server);
         Exchange.of("POST /v1/step-down?name=" + name + "&fence=" + fences.get(1), "")
                 .succeedAt(server);
