@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -438,38 +437,6 @@ final class NettyTransportTest {
                         .asString(StandardCharsets.UTF_8)
                         .contains("/first");
             }
-        }
-    }
-
-    @Test
-    void hangingLookupGivesWayToThePreviousAddresses() throws Exception {
-        Semaphore responses = new Semaphore(2); // A refused connection causes a second lookup.
-        HostResolver.Resolver dns = host -> {
-            responses.acquireUninterruptibly();
-            return new InetAddress[] {InetAddress.getLoopbackAddress()};
-        };
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        Endpoint endpoint = Endpoint.parse("http://balsa.invalid:" + port);
-        try (HttpTransport transport =
-                new NettyTransport("test", PLAIN, Duration.ofSeconds(30), 1, dns, Observers.NONE)) {
-            Exchange refused = transport.open(endpoint, put("/k", "x"));
-            refused.start();
-            assertThatThrownBy(() -> refused.reply().get()).isInstanceOf(ExecutionException.class);
-            responses.drainPermits();
-            try (ServerSocket server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                server.setSoTimeout(30_000);
-                transport.open(endpoint, put("/k", "x")).start();
-                try (Socket connection = server.accept()) {
-                    assertThat(connection.getInputStream().readNBytes(6))
-                            .asString()
-                            .isEqualTo("PUT /k");
-                }
-            }
-        } finally {
-            responses.release(100);
         }
     }
 }

@@ -5,6 +5,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -18,21 +20,21 @@ import java.util.concurrent.TimeUnit;
  * that was sent there would have an unknown outcome. Confined to the event loop.
  */
 final class AddressProbe extends ChannelInboundHandlerAdapter {
-    /** Needs no permission. Any response will do, including an error. */
+    /** Needs no permission, so it carries no token. */
     private static final HttpTransport.Request REQUEST =
             new HttpTransport.Request("GET", "/v1/limits", Map.of(), HttpTransport.Request.NO_BODY);
 
-    private final Promise<Boolean> responded;
+    private final Promise<HttpHeaders> responded;
     private final String hostHeader;
 
-    private AddressProbe(Promise<Boolean> responded, String hostHeader) {
+    private AddressProbe(Promise<HttpHeaders> responded, String hostHeader) {
         this.responded = responded;
         this.hostHeader = hostHeader;
     }
 
-    /** Sends a request on a new connection, and returns a future that succeeds if a response begins in time. */
-    static Future<?> start(EventLoop loop, InetSocketAddress server, String hostHeader, int millisMax) {
-        Promise<Boolean> responded = loop.newPromise();
+    /** Sends a request on a new connection, and returns the headers of a response that begins in time. */
+    static Future<HttpHeaders> start(EventLoop loop, InetSocketAddress server, String hostHeader, int millisMax) {
+        Promise<HttpHeaders> responded = loop.newPromise();
         NioSocketChannel channel = new NioSocketChannel();
         channel.pipeline().addLast(Connection.codec(), new AddressProbe(responded, hostHeader));
         var unused = loop.register(channel);
@@ -57,8 +59,10 @@ final class AddressProbe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof HttpResponse head) {
+            responded.trySuccess(head.headers());
+        }
         ReferenceCountUtil.release(message);
-        responded.trySuccess(true);
     }
 
     @Override

@@ -124,6 +124,7 @@ final class ConnectionPool {
             }
         }
         if (head.headers().contains("Raft-Node")) {
+            connector.addresses().servedBy(actual);
             onResponse.accept(head.headers());
         }
         return null;

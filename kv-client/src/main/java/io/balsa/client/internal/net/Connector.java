@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * none responds, because the server may have moved. Confined to the event loop.
  */
 final class Connector {
-    /** After this long, a slow lookup gives way to the addresses of the previous one. */
+    /** After this long, the addresses of the previous lookup are tried while a slow one continues. */
     private static final long LOOKUP_WAIT_MILLIS = 500;
 
     /** The requester of a connection. Its methods are called on the event loop. */
@@ -115,13 +115,24 @@ final class Connector {
         if (address != null) {
             search.tryOnly(address);
         } else if (!known.isEmpty()) {
-            search.tryNext(known.iterator());
+            search.tryNext(Candidates.listed(known));
         } else {
             search.lookUp(addresses.mustBypassCache());
         }
     }
 
-    /** Tries the endpoint's addresses in turn for one caller. */
+    /**
+     * The addresses that are left to try.
+     *
+     * @param isListed false if they come from an outdated lookup, so that another service may have them now
+     */
+    private record Candidates(Iterator<InetAddress> addresses, boolean isListed) {
+        static Candidates listed(List<InetAddress> addresses) {
+            return new Candidates(addresses.iterator(), true);
+        }
+    }
+
+    /** Tries the endpoint's addresses in turn for one caller, and the previous ones too if a lookup is slow or fails. */
     private final class Search {
         private final Caller caller;
         /** The TLS context, or null for plain HTTP. */
@@ -129,6 +140,9 @@ final class Connector {
 
         private final Set<InetAddress> tried = new HashSet<>();
         private boolean hasBypassedCache;
+        private boolean hasFallenBack;
+        private int unfinishedLists = 1;
+        private boolean isConnected;
         private @Nullable Throwable failure;
 
         Search(Caller caller, @Nullable SSLContext context) {
@@ -138,61 +152,68 @@ final class Connector {
 
         void tryOnly(InetAddress given) {
             hasBypassedCache = true;
-            tryNext(List.of(given).iterator());
+            tryNext(Candidates.listed(List.of(given)));
         }
 
         void lookUp(boolean bypassCache) {
             hasBypassedCache = bypassCache;
-            Future<?> fallback = bypassCache || addresses.lastResolved().isEmpty()
-                    ? null
-                    : loop.schedule(
-                            () -> tryNext(addresses.lastResolved().iterator()),
-                            LOOKUP_WAIT_MILLIS,
-                            TimeUnit.MILLISECONDS);
+            Future<?> slow = loop.schedule(this::fallBack, LOOKUP_WAIT_MILLIS, TimeUnit.MILLISECONDS);
             var unused = names.lookUp(endpoint.host(), bypassCache)
                     .whenCompleteAsync(
                             (found, unknown) -> {
-                                if (unknown != null && failure == null) {
-                                    failure = unknown;
+                                slow.cancel(false);
+                                if (found == null) {
+                                    failure = failure == null ? unknown : failure;
+                                    fallBack();
                                 }
-                                List<InetAddress> next =
-                                        found == null ? addresses.lastResolved() : addresses.resolved(found);
-                                if (fallback == null || fallback.cancel(false)) {
-                                    tryNext(next.iterator());
-                                }
+                                tryNext(Candidates.listed(found == null ? List.of() : addresses.resolved(found)));
                             },
                             loop);
         }
 
-        void tryNext(Iterator<InetAddress> left) {
-            while (left.hasNext() && !caller.isCancelled()) {
-                InetAddress next = left.next();
-                // A TLS handshake needs a response anyway, and the last address has no alternative.
-                boolean needsProbe = context == null && left.hasNext();
-                if (tried.add(next) && (needsProbe ? probe(next, left) : dial(next, left))) {
-                    return;
-                }
-            }
-            if (hasBypassedCache || caller.isCancelled()) {
-                caller.notConnected(reason(failure), failure);
-            } else {
-                lookUp(true);
+        private void fallBack() {
+            if (!hasFallenBack) {
+                hasFallenBack = true;
+                unfinishedLists++;
+                tryNext(new Candidates(addresses.lastResolved().iterator(), false));
             }
         }
 
-        /** Like {@link #dial}, but first checks that the server responds. */
-        private boolean probe(InetAddress next, Iterator<InetAddress> left) {
+        void tryNext(Candidates left) {
+            while (left.addresses.hasNext() && !isConnected && !caller.isCancelled()) {
+                InetAddress next = left.addresses.next();
+                // A TLS handshake needs a response anyway, and proves the name. The last address has no alternative.
+                boolean needsProbe = context == null && (left.addresses.hasNext() || !left.isListed);
+                boolean isNew = left.isListed ? tried.add(next) : !tried.contains(next);
+                if (isNew && (needsProbe ? probe(next, left) : dial(next, left))) {
+                    return;
+                }
+            }
+            if (isConnected) {
+                return;
+            }
+            if (left.isListed && !hasBypassedCache && !caller.isCancelled()) {
+                lookUp(true);
+            } else if (--unfinishedLists == 0) {
+                caller.notConnected(reason(failure), failure);
+            }
+        }
+
+        /** Like {@link #dial}, but first checks that the server responds, at an outdated address as the same cluster. */
+        private boolean probe(InetAddress next, Candidates left) {
             try {
-                AddressProbe.start(loop, new InetSocketAddress(next, endpoint.port()), hostHeader, connectMillisMax)
-                        .addListener(end -> {
-                            if (!end.isSuccess()) {
-                                failed(end.cause());
-                                addresses.unresponsive(next);
-                            }
-                            if (!end.isSuccess() || !dial(next, left)) {
-                                tryNext(left);
-                            }
-                        });
+                var response = AddressProbe.start(
+                        loop, new InetSocketAddress(next, endpoint.port()), hostHeader, connectMillisMax);
+                response.addListener(end -> {
+                    if (!end.isSuccess()) {
+                        failed(end.cause());
+                        addresses.unresponsive(next);
+                    }
+                    boolean isUsable = end.isSuccess() && (left.isListed || addresses.isSameCluster(response.getNow()));
+                    if (!isUsable || isConnected || !dial(next, left)) {
+                        tryNext(left);
+                    }
+                });
                 return true;
             } catch (RuntimeException noSocket) {
                 failure = noSocket;
@@ -201,7 +222,7 @@ final class Connector {
         }
 
         /** Starts connecting. Returns false if no socket could be opened, for example for lack of file descriptors. */
-        private boolean dial(InetAddress next, Iterator<InetAddress> left) {
+        private boolean dial(InetAddress next, Candidates left) {
             try {
                 NioSocketChannel channel = new NioSocketChannel();
                 channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectMillisMax);
@@ -217,6 +238,10 @@ final class Connector {
                             .after(usable);
                 }
                 usable.addListener(end -> {
+                    if (isConnected) {
+                        var unusedToo = channel.close(); // An address of the other list was faster.
+                        return;
+                    }
                     if (end.isSuccess() && !observers.isEmpty()) {
                         observers.connected(endpoint);
                         channel.closeFuture().addListener(closed -> observers.disconnected(endpoint));
@@ -237,8 +262,9 @@ final class Connector {
             }
         }
 
-        private void dialled(Future<?> dialled, Runnable connected, InetAddress to, Iterator<InetAddress> left) {
+        private void dialled(Future<?> dialled, Runnable connected, InetAddress to, Candidates left) {
             if (dialled.isSuccess()) {
+                isConnected = true;
                 addresses.connected(to);
                 connected.run();
             } else {

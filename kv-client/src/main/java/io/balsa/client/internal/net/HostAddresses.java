@@ -1,5 +1,6 @@
 package io.balsa.client.internal.net;
 
+import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,9 +22,23 @@ final class HostAddresses {
     private boolean hasSeveral;
     private long cacheDistrustedUntilNanos = System.nanoTime();
 
+    /** The UUID in the last response from the client's cluster, or null. */
+    private volatile @Nullable String cluster;
+
     /** Returns the addresses to try before a lookup. */
     synchronized List<InetAddress> reusable() {
-        return current != null && System.nanoTime() - connectedAtNanos < REUSE_NANOS_MAX ? List.of(current) : List.of();
+        boolean isRecent = System.nanoTime() - connectedAtNanos < REUSE_NANOS_MAX;
+        return current != null && isRecent && !isUnlisted(current) ? List.of(current) : List.of();
+    }
+
+    void servedBy(@Nullable String uuid) {
+        cluster = uuid;
+    }
+
+    /** Returns whether a response comes from Balsa, and from the same cluster as before. */
+    boolean isSameCluster(HttpHeaders response) {
+        String known = cluster;
+        return response.contains("Raft-Node") && (known == null || known.equals(response.get(ExpectedCluster.HEADER)));
     }
 
     /** Records the result of a lookup, and returns the addresses in the order in which to try them. */
@@ -70,7 +85,12 @@ final class HostAddresses {
         current = address.equals(current) ? null : current;
     }
 
+    /** Returns whether connections to this address must not be reused. */
     synchronized boolean isAvoided(InetAddress address) {
-        return hasSeveral && avoided.contains(address);
+        return isUnlisted(address) || (hasSeveral && avoided.contains(address));
+    }
+
+    private boolean isUnlisted(InetAddress address) {
+        return !resolved.isEmpty() && !resolved.contains(address);
     }
 }
