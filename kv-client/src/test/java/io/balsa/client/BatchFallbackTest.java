@@ -93,15 +93,13 @@ final class BatchFallbackTest {
         }
     }
 
-    @Test
-    void writesWithoutIdsShareOnlySmallBatchesAfterAProxysSizeLimit() {
-        try (ScriptedCalls client = ScriptedCalls.warm(false)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void proxysSizeLimitFailsNoWriteOfABatch(boolean usesSessions) {
+        try (ScriptedCalls client = ScriptedCalls.warm(usesSessions)) {
             assertThat(threePuts(client, format -> format.equals("binary") ? Response.html(413) : NO_RESULTS))
-                    .endsWith("binary");
-            String large = "k".repeat(1_000);
-            puts.addAll(List.of(client.put("k"), client.put(large), client.put(large)));
-            client.next("/v1/kv/k").respond(Response.written(57));
-            assertThat(format(client.next("/v1/"))).isEqualTo("single");
+                    .endsWith("binary, single, single");
+            assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
         }
     }
 

@@ -76,7 +76,7 @@ final class SessionBugs {
                 tested("a JSON batch omits the write IDs", CATEGORY, IDS)
                         .by("client/internal/protocol/BatchEntry.java", "if (writeId != null)", "if (false)"),
                 tested("a full store counts as a stored result", CATEGORY, MODEL)
-                        .by(FATE, "\"too_large\",", "\"too_large\", \"space_quota\","),
+                        .by(FATE, "\"lock_held\",", "\"lock_held\", \"space_quota\","),
                 tested("an error page from Balsa counts as its rejection", CATEGORY, MODEL)
                         .by(FATE, "|| !isUnknownPath", "|| true"),
                 tested(

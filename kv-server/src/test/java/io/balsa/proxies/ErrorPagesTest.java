@@ -25,7 +25,11 @@ final class ErrorPagesTest {
     Path directory;
 
     static List<Setup> pages() {
-        return List.of(Setup.NGINX_WITH_PROXIED_PAGE, Setup.NGINX_WITH_MISSING_PAGE, Setup.NGINX_WITH_PAGE_URL);
+        return List.of(
+                Setup.NGINX_WITH_PROXIED_PAGE,
+                Setup.NGINX_WITH_MISSING_PAGE,
+                Setup.NGINX_WITH_PAGE_URL,
+                Setup.NGINX_WITH_RATE_LIMIT_PAGE);
     }
 
     @ParameterizedTest

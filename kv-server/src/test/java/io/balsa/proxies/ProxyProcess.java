@@ -25,6 +25,7 @@ final class ProxyProcess implements AutoCloseable {
         NGINX_WITH_PROXIED_PAGE,
         NGINX_WITH_MISSING_PAGE,
         NGINX_WITH_PAGE_URL,
+        NGINX_WITH_RATE_LIMIT_PAGE,
         APACHE
     }
 
@@ -58,6 +59,8 @@ final class ProxyProcess implements AutoCloseable {
             case NGINX_WITH_PROXIED_PAGE -> nginx(proxyPass(servers.get(0), "error_page 502 /50x.html;"));
             case NGINX_WITH_MISSING_PAGE ->
                 nginx(proxyPass(servers.get(0), "error_page 502 /50x.html; location = /50x.html { root .; }"));
+            case NGINX_WITH_RATE_LIMIT_PAGE ->
+                nginx(proxyPass(servers.get(0), "error_page 502 503 = @busy; location @busy { return 429; }"));
             case NGINX_WITH_PAGE_URL -> nginx(proxyPass(servers.get(0), "error_page 502 " + url() + "/sorry;"));
             case APACHE -> apache(servers.get(0));
         };

@@ -21,7 +21,6 @@ final class BatchFormatChoice {
     private final BatchEntry.Queue queue;
     private final ServerFeatures features;
     private volatile @Nullable BatchFormat tested;
-    private volatile boolean hasSizeLimit;
 
     BatchFormatChoice(Endpoint endpoint, BatchEntry.Queue queue, ServerFeatures features) {
         this.endpoint = endpoint;
@@ -38,11 +37,6 @@ final class BatchFormatChoice {
         return queue == BatchEntry.Queue.WRITES && features.has(endpoint, Feature.BINARY_BATCHES)
                 ? BatchFormat.BINARY
                 : BatchFormat.JSON;
-    }
-
-    /** Returns whether a batch has ever been too large for the endpoint. */
-    boolean hasSizeLimit() {
-        return hasSizeLimit;
     }
 
     boolean needsTest(BatchFormat format) {
@@ -63,7 +57,6 @@ final class BatchFormatChoice {
 
     /** Records the status of a failed batch. An older server rejects a format with 400, and a proxy with 403 or 415. */
     void onError(BatchFormat sent, int status) {
-        hasSizeLimit |= status == 413;
         if (sent == BatchFormat.BINARY && (status == 400 || status == 403 || status == 415)) {
             features.markMissing(endpoint, Feature.BINARY_BATCHES);
             tested = null;

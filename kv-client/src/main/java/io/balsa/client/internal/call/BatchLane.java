@@ -29,9 +29,6 @@ public final class BatchLane {
     /** The size limit of a batch, below the servers' limit of 1.5 MiB. A larger operation is sent alone. */
     public static final int BYTES_MAX = 1 << 20;
 
-    /** The size limit for writes that cannot be repeated, behind a proxy with a lower limit than the servers. */
-    private static final int CAUTIOUS_BYTES_MAX = 8 << 10;
-
     /**
      * The maximum number of concurrent requests. While one is in flight, another is sent only if its batch is full.
      * Lease renewals have separate limits.
@@ -185,12 +182,11 @@ public final class BatchLane {
             return taken;
         }
         int operationsMax = !mayBatch ? 1 : queue == BatchEntry.Queue.RENEWALS ? RENEWALS_MAX : OPERATIONS_MAX;
-        int bytesMax = hasUnrepeatable && formats.hasSizeLimit() ? CAUTIOUS_BYTES_MAX : BYTES_MAX;
         long bytes = 0;
         BatchedExchange first;
         while (taken.size() < operationsMax && (first = waiting.peek()) != null) {
             int more = first.batchEntry.bytesMax();
-            if (!taken.isEmpty() && bytes + more > bytesMax) {
+            if (!taken.isEmpty() && bytes + more > BYTES_MAX) {
                 break;
             }
             waiting.remove();

@@ -61,6 +61,10 @@ public record Operation<T>(
         return verb.equals(TRANSFER);
     }
 
+    public boolean grantsLease() {
+        return !reads && (verb.equals("lease") || verb.equals("lock"));
+    }
+
     /** Creates a read that is never batched. */
     public static <T> Operation<T> read(String verb, RequestTarget target, Decoder<T> decoder) {
         return read(verb, null, target, decoder);

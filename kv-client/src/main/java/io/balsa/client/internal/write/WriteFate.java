@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * have been applied. A read is treated as a write that is always repeatable and never applied. Not thread-safe.
  *
  * <ul>
- *   <li>After a write was sent, only Balsa's own rejection of that request proves that it was not applied.
+ *   <li>After a write was sent, only Balsa's own rejection of that request, or a batch's 413, proves that it was not applied.
  *   <li>A write that may have been applied is sent again only with the same write ID or idempotency key.
  * </ul>
  *
@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriteFate {
     /** An error page looks like a denial. A few retries resolve the former, and barely delay the latter. */
     private static final int FOREIGN_RETRIES_MAX = 3;
+
+    /** A proxy rejects a batch for its size before Balsa has all of it, and no error page has this status. */
+    private static final int TOO_LARGE = 413;
 
     private final Operation<?> operation;
     private final @Nullable IdempotencyKey key;
@@ -138,7 +141,7 @@ public final class WriteFate {
             }
             return Verdict.SUCCESS;
         }
-        boolean isProof = isProof(outcome);
+        boolean isProof = isProof(outcome) || (reply.isForBatch() && reply.status() == TOO_LARGE);
         if (reply.isForBatch() && BatchResponse.isDenial(reply.status())) {
             mustBeAlone = true;
             return new Verdict(
@@ -223,11 +226,15 @@ public final class WriteFate {
         return problem.code().equals(Problem.UNAUTHENTICATED) ? Step.RELOAD_TOKEN : Step.FAIL;
     }
 
-    /** Returns whether every attempt gets this rejection. If one had been applied, Balsa would return its result. */
+    /**
+     * Returns whether every attempt gets this rejection. If one had been applied, Balsa would return its result. The
+     * server's {@code StoredResultsTest} compares this list with its own.
+     */
     private boolean isStoredResult(Problem problem) {
         return switch (problem.code()) {
-            case "precondition_failed", "fence_lost" -> true;
-            case "lease_not_found", "not_a_number", "too_large", Problem.FORBIDDEN -> id != null;
+            case "precondition_failed", "fence_lost", "lock_held", "not_a_number", "too_large" -> true;
+            case "lease_not_found" -> !operation.grantsLease(); // The first attempt's lease may have ended since.
+            case Problem.FORBIDDEN -> id != null;
             default -> false;
         };
     }
