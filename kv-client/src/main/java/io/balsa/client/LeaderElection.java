@@ -81,6 +81,7 @@ public final class LeaderElection implements AutoCloseable {
             try (monitor) {
                 runElectionLoop();
             } finally {
+                log.flush();
                 stopped.complete(true);
             }
         });
@@ -103,7 +104,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void log(Level level, String text, @Nullable Throwable failure) {
-        log.write(() -> LOG.logp(level, LOG.getName(), null, lock + ": " + text, failure));
+        log.write(LOG, level, lock + ": " + text, failure);
     }
 
     private void checkPassed() {

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,5 +217,49 @@ final class LeaderElectionTest {
             Await.until(() -> warnings.containing("") >= logged);
             assertThat(warnings.containing("")).isEqualTo(logged);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void closingWaitsForASlowLogToTakeTheTasksFailure(boolean closesClient) throws Exception {
+        CompletableFuture<Thread> task = new CompletableFuture<>();
+        CountDownLatch logging = new CountDownLatch(1);
+        Logger log = Logger.getLogger(LeaderElection.class.getName());
+        log.setFilter(line -> {
+            logging.countDown();
+            new CompletableFuture<>()
+                    .completeOnTimeout("", 300, TimeUnit.MILLISECONDS)
+                    .join();
+            boolean isFromTask = line.getLongThreadID() == task.join().getId()
+                    && Thread.currentThread().getName().equals(task.join().getName());
+            events.add(line.getThrown().getMessage() + (isFromTask ? " from the task" : ""));
+            return false;
+        });
+        try {
+            LeaderElection election = lock.elect(held -> {
+                task.complete(Thread.currentThread());
+                throw new IllegalStateException("the cause");
+            });
+            logging.await();
+            (closesClient ? client : election).close();
+            assertThat(events).contains("the cause from the task");
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    @Test
+    void leaderThatIsAskedToStepDownSeesThatItsTermHasEnded() throws Exception {
+        opened.add(0, lock.elect(held -> {
+            server.script(request -> request.target().contains("keepalive")
+                    ? FakeServer.Response.problem(409, "stepping_down", "not_applied", false)
+                    : locks.respond(request));
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                events.add(held.isAlive() ? "alive" : held.lost().isDone() ? "lost" : "resigning");
+            }
+        }));
+        assertThat(next()).isEqualTo("resigning");
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.support;
 
-import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -8,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class BackgroundLog {
     private static final Logger LOG = Logger.getLogger("io.balsa.client.BalsaClient");
     private static final int CAPACITY = 256;
-    private static final long WAIT_MILLIS = 100;
+    private static final Duration WRITE_WAIT = Duration.ofMillis(100);
+    private static final Duration FLUSH_WAIT = Duration.ofSeconds(2);
 
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicLong dropped = new AtomicLong();
     /** Its thread exits as soon as it is idle, so nothing needs closing. */
     private final Executor writer = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), BackgroundLog::newThread);
+
+    private volatile CompletableFuture<?> lastLine = CompletableFuture.completedFuture(null);
 
     /** Keeps no factory, because a static log would then retain an application's class loader. */
     private static Thread newThread(Runnable task) {
@@ -34,34 +39,47 @@ public final class BackgroundLog {
 
     /** Queues a warning for the client's logger. */
     public void warn(String text, @Nullable Throwable cause) {
-        write(() -> LOG.logp(Level.WARNING, LOG.getName(), null, text, cause));
+        write(LOG, Level.WARNING, text, cause);
     }
 
-    /** Queues a logging call, or drops and counts it if too many are queued. */
+    /** Queues a line that has the time of this call. */
+    public void write(Logger logger, Level level, String text, @Nullable Throwable cause) {
+        LogRecord line = new LogRecord(level, text);
+        line.setLoggerName(logger.getName());
+        line.setSourceClassName(logger.getName());
+        line.setThrown(cause);
+        write(() -> logger.log(line));
+    }
+
+    /** Queues a logging call, which runs under the caller's thread name. Drops and counts it if too many are queued. */
     public void write(Runnable line) {
         int earlier = pending.get();
         if (earlier >= CAPACITY) {
             dropped.incrementAndGet();
             return;
         }
-        CountDownLatch written = new CountDownLatch(1);
+        String caller = Thread.currentThread().getName();
         pending.incrementAndGet();
         try {
-            writer.execute(() -> run(line, written));
+            lastLine = CompletableFuture.runAsync(() -> run(line, caller), writer);
         } catch (OutOfMemoryError full) {
             pending.decrementAndGet();
             dropped.incrementAndGet();
             return;
         }
-        try {
-            boolean unused = written.await(earlier <= 0 ? WAIT_MILLIS : 0, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+        if (earlier <= 0) {
+            boolean unused = new TimeLimit(WRITE_WAIT).awaitUninterruptibly(lastLine);
         }
     }
 
-    private void run(Runnable line, CountDownLatch written) {
+    /** Waits up to two seconds for the queued lines, which an exit would lose. */
+    public void flush() {
+        boolean unused = new TimeLimit(FLUSH_WAIT).awaitUninterruptibly(lastLine);
+    }
+
+    private void run(Runnable line, String caller) {
         try {
+            Thread.currentThread().setName(caller);
             line.run();
             if (pending.get() <= 1 && dropped.get() > 0) {
                 LOG.warning(
@@ -71,7 +89,6 @@ public final class BackgroundLog {
             dropped.incrementAndGet();
         } finally {
             pending.decrementAndGet();
-            written.countDown();
         }
     }
 }
