@@ -52,6 +52,18 @@ public final class AuditLog implements AutoCloseable {
         this.file = file;
         this.server = server;
         this.fileBytesMax = fileBytesMax;
+        createDirectory(file.toAbsolutePath().getParent());
+    }
+
+    /** Runs only at startup. Later, a missing directory may be a moved data directory, whose path must stay free. */
+    private static void createDirectory(@Nullable Path directory) {
+        try {
+            if (directory != null && Files.notExists(directory)) {
+                Files.createDirectories(directory);
+            }
+        } catch (IOException denied) {
+            // The startup check reports this.
+        }
     }
 
     /** Queues an entry. If the disk cannot keep up, denials are dropped first, and an entry states how many. */
@@ -95,6 +107,9 @@ public final class AuditLog implements AutoCloseable {
         files.setRollingPolicy(names);
         files.setTriggeringPolicy(size);
         files.start();
+        if (!files.isStarted()) {
+            WARNINGS.warn(file.toString(), "cannot open the audit log " + file + ", so nothing is audited");
+        }
         Queue opened = new Queue();
         opened.setContext(context);
         opened.setName("audit");
@@ -159,7 +174,6 @@ public final class AuditLog implements AutoCloseable {
         public void openFile(String name) throws IOException {
             Path path = Path.of(name).toAbsolutePath();
             if (Files.notExists(path)) {
-                Files.createDirectories(path.getParent());
                 Files.createFile(path, FileModes.initial(path, "rw-r-----"));
             }
             Object key = keyOf(name); // Read first, so that a concurrent rotation causes another reopening.

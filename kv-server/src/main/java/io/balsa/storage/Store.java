@@ -28,6 +28,7 @@ import io.balsa.storage.state.SnapshotWriter;
 import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -193,6 +194,9 @@ public final class Store implements AutoCloseable {
      */
     public static QuarantinedStores quarantine(
             Path path, @Nullable String clusterId, NodeId node, String reason, Instant now) {
+        if (Files.notExists(path)) { // Opening it would create an empty one.
+            throw new StorageException(reason + " The data directory " + path + " was moved or deleted.");
+        }
         try (DataDirectory directory = DataDirectory.open(path, clusterId, node)) {
             directory.quarantine(reason, now);
             return new QuarantinedStores(directory.path(), directory.quarantinedStores());

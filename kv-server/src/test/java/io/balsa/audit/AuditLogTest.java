@@ -136,4 +136,24 @@ class AuditLogTest {
         assertThat(moved).content().contains("before").doesNotContain("after");
         assertThat(file).content().contains("after");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisabledOnOs(OS.WINDOWS)
+    void directoryIsCreatedOnlyAtStartup(boolean isOpen) throws IOException {
+        Path data = directory.resolve("data");
+        Path file = data.resolve("logs/audit.log");
+        try (AuditLog log = new AuditLog(file, "n1")) {
+            if (isOpen) {
+                log.record(entry("before", 200));
+                await().until(() -> Files.size(file) > 0);
+            }
+            Files.move(data, directory.resolve("moved"));
+            log.record(entry("after", 200));
+        }
+        assertThat(data).doesNotExist();
+        if (isOpen) {
+            assertThat(directory.resolve("moved/logs/audit.log")).content().contains("after");
+        }
+    }
 }

@@ -296,4 +296,17 @@ final class StartupCheckTest {
             assertThat(third.balsa("get", "owner", "--output=json")).contains("data of n1");
         }
     }
+
+    @Test
+    void noClusterIsFormedOverAStoreOneLevelDown() throws Exception {
+        node.start(LocalNode.SOLE_VOTER);
+        node.stop();
+        Path moved = Files.move(node.data, directory.resolve("moved"));
+        Files.move(moved, Files.createDirectory(node.data).resolve("moved"));
+
+        assertRejected("wrong-directory", "a store one level down");
+        assertRejected(
+                "wrong-directory", "a store one level down", LocalNode.peers(node, new LocalNode(directory, "n2")));
+        assertThat(node.check("--join").output()).contains("configuration is valid");
+    }
 }

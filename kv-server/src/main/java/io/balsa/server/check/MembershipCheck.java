@@ -2,7 +2,9 @@ package io.balsa.server.check;
 
 import io.balsa.raft.NodeId;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.DirectorySummary;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -39,6 +41,8 @@ final class MembershipCheck {
                         "according to " + config.dataDirectory() + ", " + self
                                 + " was removed from its cluster, so --peers, --join, --auth and --operator-token have no effect",
                         "To add it again, " + joinSteps());
+            } else if (members.isEmpty() && !config.cluster().join()) {
+                checkNestedStore();
             }
         } else if (config.cluster().join()) {
             checkJoin();
@@ -51,6 +55,20 @@ final class MembershipCheck {
                     "is not set, and --peers lists no other server, although the members are " + members
                             + ". If it lost its data directory, " + self + " would form a second cluster",
                     "Set --join, without --peers.");
+        }
+    }
+
+    /** Moving a directory onto one that exists puts it inside. A new cluster would then hide its data. */
+    private void checkNestedStore() {
+        Path nested = DataDirectory.nestedStore(config.dataDirectory());
+        if (nested != null) {
+            report.error(
+                    "wrong-directory",
+                    "--data-dir",
+                    config.dataDirectory() + " belongs to no cluster, but there is a store one level down, in "
+                            + nested,
+                    "To use that store, set --data-dir to it, or move it into the place of the outer directory."
+                            + " To form a new cluster, move it elsewhere. To join a running one, use --join without --peers.");
         }
     }
 

@@ -131,6 +131,18 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns a subdirectory that has a store, other than a quarantined one, or null if there is none. */
+    public static @Nullable Path nestedStore(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> !entry.getFileName().toString().startsWith(Quarantine.PREFIX))
+                    .filter(entry -> DamageRules.traceOfStore(entry) != null)
+                    .findFirst()
+                    .orElse(null);
+        } catch (IOException missing) {
+            return null;
+        }
+    }
+
     /** Returns whether a server has {@code directory} open. The check briefly acquires the lock if it is free. */
     public static boolean isInUse(Path directory) {
         try {
@@ -316,8 +328,11 @@ public final class DataDirectory implements AutoCloseable {
         return identity != null && !identity.known().voters().isEmpty();
     }
 
+    /** Creates or empties a subdirectory. It does not recreate a data directory that has been moved. */
     public static void clear(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectory(directory);
+        }
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory)) {
             for (Path leftover : leftovers) {
                 Files.delete(leftover);
