@@ -30,7 +30,7 @@ final class ClientLimitOptions {
             defaultValue = "0",
             paramLabel = "MIB",
             description = "Bandwidth limit per client address in MiB/s, or 0 for no limit. Counts"
-                    + " requests and responses, excluding watches. Default: ${DEFAULT-VALUE}")
+                    + " requests and responses, excluding watches and backups. Default: ${DEFAULT-VALUE}")
     private long mibPerSecond;
 
     @Option(

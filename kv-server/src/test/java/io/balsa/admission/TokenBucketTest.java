@@ -31,11 +31,19 @@ class TokenBucketTest {
 
     @Test
     void overdraftIsAllowedAndRepaidOverTime() {
-        ten.spend(60, now);
-        now += 4 * SECOND;
+        ten.spend(30, now);
+        now += SECOND;
         assertThat(ten.isOverdrawn(now)).isTrue();
         now += SECOND;
         assertThat(ten.isOverdrawn(now)).isFalse();
+    }
+
+    @Test
+    void largeOverdraftBlocksForThreeSeconds() {
+        ten.spend(1_000_000, now);
+        ten.spend(1_000_000, now);
+        assertThat(ten.isOverdrawn(now + 3 * SECOND - 1)).isTrue();
+        assertThat(ten.isOverdrawn(now + 3 * SECOND)).isFalse();
     }
 
     @Test

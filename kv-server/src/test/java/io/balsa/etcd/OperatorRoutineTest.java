@@ -60,7 +60,7 @@ final class OperatorRoutineTest {
     }
 
     /** Reads until the stream has the size and digest that etcdctl expects. */
-    private static byte[] snapshot() throws Exception {
+    private static byte[] snapshot(EtcdClient client) throws Exception {
         var call = client.start(Methods.SNAPSHOT, Methods.SNAPSHOT.request());
         ByteString file = ByteString.EMPTY;
         while (file.size() % 512 != 32 || !file.endsWith(sha256(file.substring(0, file.size() - 32)))) {
@@ -87,7 +87,7 @@ final class OperatorRoutineTest {
         long written = client.call(Methods.PUT, put("last", "write").build())
                 .getHeader()
                 .getRevision();
-        byte[] bytes = snapshot();
+        byte[] bytes = snapshot(client);
         Path file = Files.write(directory.resolve("snapshot.db"), bytes);
         assertThat(restore(file, "--check").output()).contains("is valid");
         assertThat(cluster.peer(0).metric("balsa_backup_last_timestamp_seconds"))
@@ -141,7 +141,7 @@ final class OperatorRoutineTest {
                     .isBetween((double) (1 << 20), (double) (3 << 20));
         }
         responseMemoryIsFreeAgain();
-        assertThat(snapshot().length).isGreaterThan(KEYS * VALUE.length());
+        assertThat(snapshot(client).length).isGreaterThan(KEYS * VALUE.length());
     }
 
     private static HashKVRequest at(long revision) {
@@ -175,5 +175,20 @@ final class OperatorRoutineTest {
                         "\netcd_server_quota_backend_bytes " + (double) (100 << 20) + "\n",
                         "\ngrpc_server_handled_total{grpc_code=\"InvalidArgument\",grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1\n")
                 .doesNotContain("balsa", "_max");
+    }
+
+    @Test
+    @Tag("extended")
+    void snapshotDoesNotUseUpItsHostsBandwidth(@TempDir Path directory) throws Exception {
+        try (EtcdCluster limited = new EtcdCluster(directory, 1, "--client-mb-per-s=1");
+                EtcdClient only = limited.peer(0).connect()) {
+            only.call(
+                    Methods.PUT,
+                    put("large", VALUE.substring(VALUE.length() / 2)).build());
+            for (int i = 0; i < 6; i++) {
+                assertThat(snapshot(only)).hasSizeGreaterThan(VALUE.length() / 2);
+            }
+            only.call(Methods.PUT, put("small", "").build());
+        }
     }
 }

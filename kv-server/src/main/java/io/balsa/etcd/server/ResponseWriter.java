@@ -3,6 +3,8 @@ package io.balsa.etcd.server;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.admission.ResponseMemory;
+import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
@@ -47,6 +49,7 @@ final class ResponseWriter {
 
     private final ClientConnection connection;
     private final HttpServerResponse response;
+    private final boolean countsBandwidth;
     private final Runnable onProgress;
     private final ArrayDeque<Part> queue = new ArrayDeque<>(0);
 
@@ -62,7 +65,15 @@ final class ResponseWriter {
     private boolean full;
 
     /** {@code onProgress} runs when the writer stops being full, and when it has nothing left to send. */
-    ResponseWriter(ClientConnection connection, HttpServerResponse response, Wire wire, Runnable onProgress) {
+    ResponseWriter(
+            ClientConnection connection,
+            HttpServerResponse response,
+            Wire wire,
+            Method<?, ?> method,
+            Runnable onProgress) {
+        // As on the HTTP port, watches and snapshots are exempt. Counting them would only block the client's other
+        // calls.
+        this.countsBandwidth = method.kind() != Method.Kind.BIDIRECTIONAL && !method.equals(Methods.SNAPSHOT);
         this.connection = connection;
         this.response = response;
         this.wire = wire;
@@ -252,7 +263,9 @@ final class ResponseWriter {
         if (isIdle()) {
             lastProgressMillis = CallDispatcher.nowMillis();
         }
-        connection.budget.countBytes(size);
+        if (countsBandwidth) {
+            connection.budget.countBytes(size);
+        }
         change(size, chargedBytes);
         // While memory is scarce, send the next response only after the client has read the previous one.
         full |= unsentBytes + (long) HEAP_RESPONSE_BYTES_MAX * writes >= HIGH_WATER_BYTES || memory.isScarce();

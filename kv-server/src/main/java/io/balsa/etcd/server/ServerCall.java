@@ -97,7 +97,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         this.route = route;
         this.method = route.handler().method();
         this.reader = new RequestReader<>(this, connection, request, isGrpc, method);
-        this.writer = new ResponseWriter(connection, request.response(), wire, this::sent);
+        this.writer = new ResponseWriter(connection, request.response(), wire, method, this::sent);
     }
 
     /** Opens the handler, or fails the call if there is a {@code refusal}. */
