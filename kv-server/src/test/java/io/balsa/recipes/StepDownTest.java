@@ -17,11 +17,14 @@ import io.balsa.client.LeaderElection;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.kv.CommandVersions;
+import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,11 +67,15 @@ final class StepDownTest {
     }
 
     private LocalNode.Run balsa(String command) {
+        return balsa(command, server.url);
+    }
+
+    private LocalNode.Run balsa(String command, String endpoint) {
         String[] arguments = Stream.concat(
                         Arrays.stream(command.split(" ")),
                         Stream.of(
                                 "--timeout=2m",
-                                "--endpoints=" + server.url,
+                                "--endpoints=" + endpoint,
                                 "--token-file=" + directory.resolve("token")))
                 .toArray(String[]::new);
         return LocalNode.run(Balsa.commandLine(Map.of(), arguments), arguments);
@@ -137,7 +144,7 @@ final class StepDownTest {
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
             assertThat(allowsDowngrade()).isTrue();
-            operator.access().putRole(Role.named("app").with("job", Right.LOCK));
+            operator.access().putRole(Role.named("app").with("job", Right.READ, Right.LOCK));
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
             assertThat(allowsDowngrade()).isTrue();
@@ -178,5 +185,27 @@ final class StepDownTest {
         });
         awaitHistory("holder reports failed: the task threw java.io.IOException");
         assertThat(balsa("locks job --history").output()).doesNotContain("secret");
+    }
+
+    @Test
+    void olderServerIsReportedAsNotApplied() throws Exception {
+        lock.elect(this::lead);
+        terms.take();
+        int port = URI.create(server.url).getPort();
+        try (HttpProxy older = new HttpProxy((request, client) -> {
+            HttpProxy.Response response =
+                    client.send(port, request.path().equals("/v1/step-down") ? request.withPath("/v1/new") : request);
+            String body = new String(response.body().readAllBytes(), StandardCharsets.ISO_8859_1)
+                    .replaceAll("\"version\":\"[^\"]*", "\"version\":\"0.6.0");
+            byte[] bytes = body.getBytes(StandardCharsets.ISO_8859_1);
+            response.head()
+                    .replaceAll(line -> line.replaceFirst("(?i)^content-length:.*", "Content-Length: " + bytes.length));
+            client.relay(new HttpProxy.Response(response.head(), new ByteArrayInputStream(bytes)), () -> {});
+        })) {
+            LocalNode.Run run = balsa("step-down job", older.url());
+            assertThat(run.output())
+                    .contains("not applied: all servers need Balsa 0.7.0")
+                    .doesNotContain("unknown");
+        }
     }
 }

@@ -3,11 +3,14 @@ package io.balsa.cli.lease;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.Attempt;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Holder;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,12 +74,28 @@ public final class StepDownCommand extends ClientCommand {
                     lock.requestStepDown(asked, wait == null ? holder.ttl().plus(WAIT_MARGIN) : wait)
                             .orElse(null));
         } catch (UnknownOutcomeException unknown) {
-            report(
-                    unknown.code().equals("not_found")
-                            ? "servers need Balsa 0.7.0 or later"
-                            : "to retry without affecting a successor, add --fence " + asked);
+            if (unknown.code().equals("not_found") && isFromOlderServer(client, unknown)) {
+                throw new NotAppliedException(
+                        "not_known_to_all",
+                        "step down " + name + ": not applied: all servers need Balsa 0.7.0 or later");
+            }
+            report("to retry without affecting a successor, add --fence " + asked);
             throw unknown;
         }
+    }
+
+    /** An error page can say {@code not_found} too, but no cluster with an older server applies the request. */
+    private static boolean isFromOlderServer(BalsaClient client, UnknownOutcomeException failure) {
+        for (Attempt attempt : failure.attempts()) {
+            try {
+                if (client.status(attempt.endpoint()).version().matches("0\\.[0-6]\\..*")) {
+                    return true;
+                }
+            } catch (BalsaException unavailable) {
+                // Another server may respond.
+            }
+        }
+        return false;
     }
 
     private int printSuccessor(long asked, @Nullable Holder successor) throws IOException {
