@@ -22,6 +22,11 @@ final class SnapshotBugs {
 
     static List<Bug> all() {
         return List.of(
+                tested(
+                                "a backup does not wait for the index",
+                                "16",
+                                "storage.state.LmdbSnapshotsTest.backupWaitsUntilTheIndexHasItsCheckpoint")
+                        .by("storage/state/LmdbSnapshots.java", "reader.awaitIndexed();", ""),
                 simulated("a snapshot is installed without its term", "28", "MemoryMatchesDisk", "LogMatching", "Check")
                         .by(
                                 "raft/RaftLog.java",

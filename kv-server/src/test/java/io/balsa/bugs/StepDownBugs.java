@@ -40,6 +40,24 @@ final class StepDownBugs {
                                 CATEGORY,
                                 CLIENT_SIMULATION)
                         .by(ELECTION, "asked.beginResigning();", "asked.close();"),
+                tested(
+                                "after a step-down, the leader's lock still counts as alive",
+                                CATEGORY,
+                                "client.LeaderElectionTest.leaderThatIsAskedToStepDownSeesThatItsTermHasEnded")
+                        .by(ELECTION, "asked.beginResigning();", ""),
+                tested(
+                                "a rejected renewal is stored under its idempotency key",
+                                CATEGORY,
+                                "kv.machine.IdempotencyTableTest.rejectionsOfCommandVersion10AreNotStored")
+                        .by("kv/machine/IdempotencyTable.java", "outcome instanceof Outcome.SteppingDown || ", ""),
+                tested(
+                                "a step-down that is bound to be denied rules out a downgrade",
+                                CATEGORY,
+                                "recipes.StepDownTest.requestNeedsThePermissionOfAForcedRelease")
+                        .by(
+                                "api/lease/StepDownService.java",
+                                "read(exchange, new Query.QueueEntry(request.fence()), permitted -> write.run());",
+                                "write.run();"),
                 tested("the client ignores a step-down", CATEGORY, CLIENT_SIMULATION)
                         .by(ELECTION, "() -> giveWay(won)", "() -> {}"));
     }

@@ -466,4 +466,27 @@ final class LmdbSnapshotsTest {
             }
         }
     }
+
+    @Test
+    void backupWaitsUntilTheIndexHasItsCheckpoint() throws Exception {
+        try (Store store = new Store(directory, FAST)) {
+            store.state.put(new byte[] {'k'}, new byte[(int) TABLE_BYTES + 1]); // Starts a checkpoint.
+            store.state.applied(1);
+            await().until(() -> store.state.durableIndex() == 1);
+            try (LmdbSnapshots.Backup backup = Objects.requireNonNull(store.snapshots.openBackup())) {
+                FutureTask<Long> size = new FutureTask<>(() -> {
+                    long bytes = 0;
+                    for (ByteBuffer chunk = backup.next(); chunk != null; chunk = backup.next()) {
+                        bytes += chunk.remaining();
+                    }
+                    return bytes;
+                });
+                Thread reader = new Thread(size);
+                reader.start();
+                await().until(() -> reader.getState() == Thread.State.WAITING || size.isDone());
+                store.state.checkpoint();
+                assertThat(size.get()).isGreaterThan(TABLE_BYTES);
+            }
+        }
+    }
 }
