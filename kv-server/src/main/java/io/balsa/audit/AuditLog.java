@@ -38,32 +38,26 @@ public final class AuditLog implements AutoCloseable {
 
     private final Path file;
     private final String server;
+    private final Path dataDirectory;
     private final long fileBytesMax;
     private final AtomicLong dropped = new AtomicLong();
     private @Nullable Queue queue;
     private boolean closed;
 
-    /** Creates a log whose entries name {@code server} as their origin. */
-    public AuditLog(Path file, String server) {
-        this(file, server, FILE_BYTES_MAX);
+    /**
+     * Creates a log whose entries name {@code server} as their origin.
+     *
+     * @param dataDirectory while it is missing, the log creates no directory, so that it can be moved back
+     */
+    public AuditLog(Path file, String server, Path dataDirectory) {
+        this(file, server, dataDirectory, FILE_BYTES_MAX);
     }
 
-    AuditLog(Path file, String server, long fileBytesMax) {
+    AuditLog(Path file, String server, Path dataDirectory, long fileBytesMax) {
+        this.dataDirectory = dataDirectory;
         this.file = file;
         this.server = server;
         this.fileBytesMax = fileBytesMax;
-        createDirectory(file.toAbsolutePath().getParent());
-    }
-
-    /** Runs only at startup. Later, a missing directory may be a moved data directory, whose path must stay free. */
-    private static void createDirectory(@Nullable Path directory) {
-        try {
-            if (directory != null && Files.notExists(directory)) {
-                Files.createDirectories(directory);
-            }
-        } catch (IOException denied) {
-            // The startup check reports this.
-        }
     }
 
     /** Queues an entry. If the disk cannot keep up, denials are dropped first, and an entry states how many. */
@@ -144,7 +138,7 @@ public final class AuditLog implements AutoCloseable {
      * Creates files that only the server's user and group can read. A log collector can join the group. Reopens the file
      * after another program has moved or deleted it.
      */
-    private static final class RestrictedFileAppender extends RollingFileAppender<AuditEntry> {
+    private final class RestrictedFileAppender extends RollingFileAppender<AuditEntry> {
         private @Nullable Object openKey;
 
         @Override
@@ -174,6 +168,9 @@ public final class AuditLog implements AutoCloseable {
         public void openFile(String name) throws IOException {
             Path path = Path.of(name).toAbsolutePath();
             if (Files.notExists(path)) {
+                if (Files.exists(dataDirectory)) {
+                    Files.createDirectories(path.getParent());
+                }
                 Files.createFile(path, FileModes.initial(path, "rw-r-----"));
             }
             Object key = keyOf(name); // Read first, so that a concurrent rotation causes another reopening.

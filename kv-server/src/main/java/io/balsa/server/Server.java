@@ -174,7 +174,7 @@ public final class Server implements AutoCloseable {
         shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), metrics));
         api = api(forwarding, recordHolders(core, loop));
         audit = closeStack.closeLater(
-                new AuditLog(config.auditLog(), config.id().toString()));
+                new AuditLog(config.auditLog(), config.id().toString(), config.dataDirectory()));
         http = httpServer(httpConfig);
         etcd = new EtcdListener(config, listeners.etcd());
         ExposureCheck exposure = new ExposureCheck(config);

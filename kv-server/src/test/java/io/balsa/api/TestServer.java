@@ -69,7 +69,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
 
     public final Path auditFile = newAuditFile();
 
-    public final AuditLog audit = new AuditLog(auditFile, "n1");
+    public final AuditLog audit = new AuditLog(auditFile, "n1", Path.of(""));
     public final HttpServer api;
     public final int port;
 

@@ -36,7 +36,7 @@ class AuditLogTest {
     @Test
     void entryIsOneJsonLineEvenWithControlCharacters() throws IOException {
         Path file = directory.resolve("audit.log");
-        try (AuditLog log = new AuditLog(file, "n1")) {
+        try (AuditLog log = new AuditLog(file, "n1", directory)) {
             assertThat(file).doesNotExist();
             log.record(entry("a\"\n{\u2028ü", 200));
         }
@@ -51,7 +51,7 @@ class AuditLogTest {
         Path file = directory.resolve("audit.log");
         Path oldest = directory.resolve("audit.log.9");
         AtomicInteger written = new AtomicInteger();
-        try (AuditLog log = new AuditLog(file, "n1", 1_000)) {
+        try (AuditLog log = new AuditLog(file, "n1", directory, 1_000)) {
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(2))
                     .ignoreExceptions() // It may be renamed at this moment.
@@ -82,7 +82,7 @@ class AuditLogTest {
     @Test
     void floodOfDenialsIsFullyAccountedForByLogLinesAndDropCounts(@TempDir Path folder) {
         Path flooded = folder.resolve("flooded.log");
-        try (AuditLog log = new AuditLog(flooded, "n1")) {
+        try (AuditLog log = new AuditLog(flooded, "n1", directory)) {
             AuditEntry denial = new AuditEntry(Instant.EPOCH, null, "127.0.0.1", "POST /v1/batch", "get a", 401, null);
             for (int i = 0; i < 20_000; i++) {
                 log.record(denial);
@@ -105,8 +105,8 @@ class AuditLogTest {
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("target"));
         NamedPipe pipe = NamedPipe.create(directory.resolve("pipe"));
         Future<byte[]> received = pipe.read();
-        try (AuditLog linked = new AuditLog(link, "n1", 100);
-                AuditLog piped = new AuditLog(pipe.path(), "n1", 100)) {
+        try (AuditLog linked = new AuditLog(link, "n1", directory, 100);
+                AuditLog piped = new AuditLog(pipe.path(), "n1", directory, 100)) {
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 piped.record(entry("piped", 200));
                 linked.record(entry("linked", 200));
@@ -124,7 +124,7 @@ class AuditLogTest {
     void movedFileIsReopened(boolean isRecreated) throws IOException {
         Path file = directory.resolve("audit.log");
         Path moved = directory.resolve("moved");
-        try (AuditLog log = new AuditLog(file, "n1")) {
+        try (AuditLog log = new AuditLog(file, "n1", directory)) {
             log.record(entry("before", 200));
             await().until(() -> Files.size(file) > 0);
             Files.move(file, moved);
@@ -140,10 +140,10 @@ class AuditLogTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisabledOnOs(OS.WINDOWS)
-    void directoryIsCreatedOnlyAtStartup(boolean isOpen) throws IOException {
-        Path data = directory.resolve("data");
+    void movedDataDirectoryIsNotRecreated(boolean isOpen) throws IOException {
+        Path data = Files.createDirectory(directory.resolve("data"));
         Path file = data.resolve("logs/audit.log");
-        try (AuditLog log = new AuditLog(file, "n1")) {
+        try (AuditLog log = new AuditLog(file, "n1", data)) {
             if (isOpen) {
                 log.record(entry("before", 200));
                 await().until(() -> Files.size(file) > 0);

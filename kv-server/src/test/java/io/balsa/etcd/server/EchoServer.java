@@ -84,7 +84,7 @@ final class EchoServer implements Service, ServerState, AutoCloseable {
     EchoServer(Vertx vertx, Path directory, ClientLimits perClient, long arrivalMillisMax) throws IOException {
         PortLimits limits = new PortLimits(
                 1_000, 1_000, REQUEST_BYTES, RESPONSE_BYTES, arrivalMillisMax, arrivalMillisMax, 600_000, perClient);
-        audit = new AuditLog(directory.resolve("audit.log"), "n1");
+        audit = new AuditLog(directory.resolve("audit.log"), "n1", directory);
 
         server = new EtcdServer(
                 new ServerEnvironment(new Budgets(limits, metrics), null, audit, metrics, new CallCounts(), this),
