@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
-import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.net.ConnectionListener;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.NettyTransport;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,7 @@ final class SlowLookupTest {
     private static final Response FROM_CLUSTER = from("ours");
 
     private final List<FakeServer> servers = new ArrayList<>();
+    private final List<String> connections = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<String> dns = CompletableFuture.completedFuture(BRIEF);
     private final HttpTransport transport = new NettyTransport(
             "test",
@@ -46,7 +48,20 @@ final class SlowLookupTest {
             Duration.ofSeconds(30),
             1,
             this::resolve,
-            Observers.NONE);
+            new ConnectionListener() {
+                @Override
+                public boolean isEmpty() {
+                    return false;
+                }
+
+                @Override
+                public void connected(Endpoint server) {
+                    connections.add(server.toString());
+                }
+
+                @Override
+                public void disconnected(Endpoint server) {}
+            });
     private final int port;
 
     /** The last connection went to another address, because the client would reuse a recent one without a lookup. */
@@ -158,11 +173,12 @@ final class SlowLookupTest {
     }
 
     @Test
-    void lookupThatFinishesLateDoesNotSendTheRequestAgain() throws IOException {
+    void lookupThatFinishesLateOpensNoSecondConnection() throws IOException {
+        connections.clear();
         CompletableFuture<Response> response = new CompletableFuture<>();
         FakeServer old = serve(OLD, FROM_CLUSTER);
         old.script(request -> request.target().equals("/k") ? response.join() : FROM_CLUSTER);
-        FakeServer moved = serve(NEW, FROM_CLUSTER);
+        serve(NEW, FROM_CLUSTER);
         CompletableFuture<HttpTransport.Reply> reply = put();
         Await.until(() -> tokensAt(old) == 1);
 
@@ -176,6 +192,6 @@ final class SlowLookupTest {
         response.complete(FROM_CLUSTER);
 
         assertThat(reply.join().status()).isEqualTo(200);
-        assertThat(tokensAt(old) + tokensAt(moved)).isOne();
+        assertThat(connections).containsOnlyOnce("http://balsa.invalid:" + port);
     }
 }

@@ -21,7 +21,7 @@ final class RetryBugs {
                 tested(
                                 "a late lookup causes a second connection",
                                 "host names",
-                                "client.SlowLookupTest.lookupThatFinishesLateDoesNotSendTheRequestAgain")
+                                "client.SlowLookupTest.lookupThatFinishesLateOpensNoSecondConnection")
                         .by(CONNECTOR, "isConnected = true;", ""),
                 tested(
                                 "any service at a previous address gets the token",
