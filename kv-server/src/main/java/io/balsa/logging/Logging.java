@@ -63,6 +63,11 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     /** Sends all later records through {@link LogQueue#SERVER}, which must be flushed before the process ends. */
     public static void useQueue() {
+        // LMDB's loader flushes System.out, and would wait there for a blocked log. Each write is flushed anyway.
+        System.setOut(new PrintStream(System.out, true) {
+            @Override
+            public void flush() {}
+        });
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             QueuedAppender.wrapAll(context, hasConfigurationFile());
         }

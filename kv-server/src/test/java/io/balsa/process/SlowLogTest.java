@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server whose output is read steadily, but far more slowly than it is written. */
+/** A server whose output is read far more slowly than it is written, or not at all. */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs prlimit")
 final class SlowLogTest {
@@ -27,20 +27,44 @@ final class SlowLogTest {
             exec env BALSA_LOG_LEVEL=DEBUG "$@" \\
               > >(while IFS= read -r line; do echo "$line"; sleep 0.005; done; echo "end of log") 2>&1
             """;
+    private static final String FULL_PIPE = """
+            mkfifo "$0" && exec 3<>"$0"
+            dd if=/dev/zero of="$0" bs=4096 oflag=nonblock
+            exec env BALSA_LOG_LEVEL=DEBUG "$@" >&3
+            """;
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-    @Test
-    void causeOfAHaltIsLoggedBehindABacklog(@TempDir Path directory) throws Exception {
-        int port = Ports.free();
-        List<String> java = new ArrayList<>(List.of("bash", "-c", SLOW_READER, "bash"));
+    private final KvHttp http = new KvHttp();
+    private final int port = Ports.free();
+
+    SlowLogTest() throws IOException {}
+
+    private ServerProcess server(String script, Path directory) throws IOException {
+        List<String> java = new ArrayList<>(
+                List.of("bash", "-c", script, directory.resolve("pipe").toString()));
         java.addAll(ServerProcess.java());
         List<String> arguments = List.of(
                 "--id=n1",
                 "--data-dir=" + directory.resolve("data"),
                 "--raft=127.0.0.1:" + Ports.free(),
                 "--http=127.0.0.1:" + port);
-        ServerProcess server = new ServerProcess("n1", port, java, arguments, directory.resolve("log"));
-        KvHttp http = new KvHttp();
+        return new ServerProcess("n1", port, java, arguments, directory.resolve("log"));
+    }
+
+    @Test
+    void serverStartsAlthoughItsLogIsBlocked(@TempDir Path directory) throws Exception {
+        ServerProcess server = server(FULL_PIPE, directory);
+        server.start();
+        try {
+            await().atMost(WAIT_MAX).until(() -> http.isReady(server.http()));
+        } finally {
+            server.kill();
+        }
+    }
+
+    @Test
+    void causeOfAHaltIsLoggedBehindABacklog(@TempDir Path directory) throws Exception {
+        ServerProcess server = server(SLOW_READER, directory);
         server.start();
         try {
             await().atMost(WAIT_MAX).until(() -> http.isReady(server.http()));
