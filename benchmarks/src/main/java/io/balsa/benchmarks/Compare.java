@@ -14,6 +14,7 @@ import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
 import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.driver.JarClient;
+import io.balsa.benchmarks.driver.JarClient.Setting;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Report;
@@ -55,6 +56,7 @@ public final class Compare implements Callable<Integer> {
             description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
                     + " plain HTTP/1.1; balsa-other: see --other-balsa-jar; balsa-history: with history on;"
                     + " balsa-release: like balsa-other, with that jar's client; balsa-plain: without write sessions;"
+                    + " balsa-unbatched: without batching;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
                     + " the kubernetes workloads;"
                     + " zookeeper-delay-N: with a flushDelay of N ms;"
@@ -460,9 +462,14 @@ public final class Compare implements Callable<Integer> {
             case "balsa-other-etcd-light" ->
                 new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT);
-            case "balsa-release" -> new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar, false));
-            case "balsa-plain" ->
-                new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), new JarClient(balsaJar, true));
+            case "balsa-release" ->
+                new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar, Setting.DEFAULTS));
+            case "balsa-plain", "balsa-unbatched" ->
+                new MeasuredSystem(
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions),
+                        new JarClient(
+                                balsaJar, name.equals("balsa-plain") ? Setting.NO_SESSIONS : Setting.NO_BATCHING));
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true, null);

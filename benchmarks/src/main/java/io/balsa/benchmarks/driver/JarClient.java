@@ -18,13 +18,20 @@ import org.jspecify.annotations.Nullable;
  * release, and shares no compiler profile with other clients.
  */
 public final class JarClient {
+    /** How the client differs from its defaults. */
+    public enum Setting {
+        DEFAULTS,
+        NO_SESSIONS,
+        NO_BATCHING
+    }
+
     private final Path jar;
-    private final boolean disablesSessions;
+    private final Setting setting;
     private @Nullable ClassLoader loader;
 
-    public JarClient(Path jar, boolean disablesSessions) {
+    public JarClient(Path jar, Setting setting) {
         this.jar = jar;
-        this.disablesSessions = disablesSessions;
+        this.setting = setting;
     }
 
     public Driver open(DriverKind.Route route, Values values) throws IOException {
@@ -33,8 +40,8 @@ public final class JarClient {
         }
         try {
             return (Driver) loader.loadClass(Factory.class.getName())
-                    .getMethod("open", DriverKind.Route.class, Values.class, boolean.class)
-                    .invoke(null, route, values, disablesSessions);
+                    .getMethod("open", DriverKind.Route.class, Values.class, Setting.class)
+                    .invoke(null, route, values, setting);
         } catch (ReflectiveOperationException incompatible) {
             throw new IOException("cannot use the client in " + jar + ": " + incompatible.getCause(), incompatible);
         }
@@ -44,13 +51,15 @@ public final class JarClient {
     public static final class Factory {
         private Factory() {}
 
-        public static Driver open(DriverKind.Route route, Values values, boolean disablesSessions) {
+        public static Driver open(DriverKind.Route route, Values values, Setting setting) {
             ClientBuilder builder = BalsaClient.builder()
                     .endpoints(route.all().stream().map(Address::clientUrl).toList());
-            return new BalsaDriver(
-                    disablesSessions ? builder.writeSessions(false) : builder,
-                    Duration.ofMillis(route.operationTimeoutMillis()),
-                    values);
+            if (setting == Setting.NO_SESSIONS) {
+                builder.writeSessions(false);
+            } else if (setting == Setting.NO_BATCHING) {
+                builder.batching(false);
+            }
+            return new BalsaDriver(builder, Duration.ofMillis(route.operationTimeoutMillis()), values);
         }
     }
 
