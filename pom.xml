@@ -69,7 +69,8 @@
     <protobuf.version>4.37.1</protobuf.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
-    <jspecify.version>1.0.1</jspecify.version>
+    <!-- The first stable version: the published POMs require it, and Gradle would raise an application's to a later one. -->
+    <jspecify.version>1.0.0</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>

@@ -16,6 +16,7 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
     <excludePackageNames>io.balsa.spring.internal.*</excludePackageNames>
+    <spring-boot-oldest.version>3.5.0</spring-boot-oldest.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
     <!-- The newest version on Maven Central. -->
@@ -36,7 +37,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- An application's own version overrides this one. -->
+      <!-- The versions to compile against. The published POM omits this section. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -56,9 +57,12 @@
       <artifactId>balsa-telemetry</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The oldest supported version, because Gradle selects the highest one that any POM requires. This artifact has no
+         classes, and in this build its dependencies get the versions that are managed above. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <version>${spring-boot-oldest.version}</version>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
