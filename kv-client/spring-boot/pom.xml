@@ -15,7 +15,7 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <excludePackageNames>io.balsa.spring.internal.*</excludePackageNames>
+    <excludePackageNames>io.balsa.spring.internal.*:org.springframework.*</excludePackageNames>
     <spring-boot-oldest.version>3.5.0</spring-boot-oldest.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
@@ -26,6 +26,8 @@
     <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <spring-cloud-4.version>4.3.3</spring-cloud-4.version>
     <spring-cloud-5.version>5.1.1</spring-cloud-5.version>
+    <!-- 4.0.4 does not start with Spring Boot 4.2. -->
+    <jasypt.version>3.0.5</jasypt.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -123,6 +125,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>${jasypt.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
@@ -186,6 +194,10 @@
               <Automatic-Module-Name>io.balsa.spring</Automatic-Module-Name>
             </manifestEntries>
           </archive>
+          <!-- An interface of Spring Boot 3, which is only there to compile against. -->
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
         </configuration>
       </plugin>
       <plugin>
@@ -219,6 +231,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -2,57 +2,95 @@ package io.balsa.spring;
 
 import io.balsa.spring.internal.config.ConfigImport;
 import io.balsa.spring.internal.config.ConfigUpdates;
+import io.balsa.spring.internal.config.PostProcessors;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 
-/** Connects the imports to their application's lifecycle, health and elections. It ignores child contexts' events. */
+/**
+ * Connects the imports to their application's lifecycle, health and elections. It ignores child contexts' events. The
+ * imports of Spring Cloud's bootstrap context pass to the main context, which has the beans and listeners.
+ */
 final class ConfigImportLifecycle implements ApplicationListener<ApplicationEvent> {
+    private static final String BOOTSTRAP_BEAN = "balsaBootstrapImport";
+
     private final ConfigImport imported;
     private final DefaultSslBundleRegistry bundles;
+    private final boolean isBootstrap;
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+    private volatile @Nullable ConfigurableApplicationContext bootstrapContext;
     private volatile @Nullable ConfigurableApplicationContext context;
-    private volatile boolean hasFailed;
 
-    ConfigImportLifecycle(ConfigImport imported, DefaultSslBundleRegistry bundles) {
+    /** Holds an import for the main context. A bean that is a listener itself would receive each event twice. */
+    private record BootstrapImport(ConfigImportLifecycle lifecycle) {}
+
+    ConfigImportLifecycle(
+            ConfigImport imported, DefaultSslBundleRegistry bundles, ConfigurableEnvironment environment) {
         this.imported = imported;
         this.bundles = bundles;
+        PropertySource<?> bootstrap = environment.getPropertySources().get("bootstrap");
+        isBootstrap = bootstrap != null && bootstrap.containsProperty("spring.config.name");
     }
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
-        ConfigurableApplicationContext own = context;
-        if (event instanceof ApplicationContextInitializedEvent initialized && own == null && !hasFailed) {
-            attach(initialized.getApplicationContext());
-        } else if (event instanceof ApplicationStartedEvent started
-                && started.getApplicationContext().equals(own)) {
+        if (event instanceof ApplicationStartedEvent started
+                && started.getApplicationContext().equals(context)) {
             start(started.getApplicationContext());
-        } else if (event instanceof ContextClosedEvent closed
-                && closed.getApplicationContext().equals(own)) {
+        } else if (event instanceof ContextClosedEvent closed && isOwn(closed.getApplicationContext())) {
             imported.close();
         }
+    }
+
+    private boolean isOwn(@Nullable ApplicationContext other) {
+        return other != null && (other.equals(context) || other.equals(bootstrapContext));
     }
 
     void failed(ApplicationFailedEvent event) {
-        ConfigurableApplicationContext own = context;
-        if (own == null || own.equals(event.getApplicationContext())) {
-            hasFailed = true;
+        if ((context == null && bootstrapContext == null) || isOwn(event.getApplicationContext())) {
             imported.close();
         }
     }
 
-    private void attach(ConfigurableApplicationContext created) {
-        context = created;
-        BalsaHealth.Check check =
-                details -> details.accept("config", imported.updates().details());
-        created.getBeanFactory().registerSingleton("balsaConfigHealthCheck", check);
+    /**
+     * Attaches an application's imports, and those of its bootstrap context.
+     *
+     * @param own the imports that the application has loaded itself, if any
+     */
+    static void attach(
+            ConfigurableApplicationContext created, PostProcessors processors, @Nullable ConfigImportLifecycle own) {
+        if (own != null && own.isBootstrap) {
+            own.bootstrapContext = created;
+            created.getBeanFactory().registerSingleton(BOOTSTRAP_BEAN, new BootstrapImport(own));
+            return;
+        }
+        ConfigImportLifecycle inherited = created.getParent() instanceof ConfigurableApplicationContext parent
+                        && parent.getBeanFactory().getSingleton(BOOTSTRAP_BEAN) instanceof BootstrapImport found
+                        && !found.lifecycle.isTaken.getAndSet(true)
+                ? found.lifecycle
+                : null;
+        if (own != null && inherited != null) {
+            own.imported.absorb(inherited.imported);
+        }
+        ConfigImportLifecycle active = own != null ? own : inherited;
+        if (active != null) {
+            active.context = created;
+            active.imported.attach(created, processors);
+            BalsaHealth.Check check = details ->
+                    details.accept("config", active.imported.updates().details());
+            created.getBeanFactory().registerSingleton("balsaConfigHealthCheck", check);
+        }
     }
 
     private void start(ConfigurableApplicationContext started) {
@@ -61,12 +99,9 @@ final class ConfigImportLifecycle implements ApplicationListener<ApplicationEven
                     .ifAvailable(reloaded ->
                             reloaded.addBundleUpdateHandler(name, bundle -> bundles.updateBundle(name, bundle)));
         }
-        imported.updates()
-                .start(
-                        started,
-                        new Application(
-                                started,
-                                started.getBeanProvider(LeaderElections.class).getIfAvailable()));
+        LeaderElections elections =
+                started.getBeanProvider(LeaderElections.class).getIfAvailable();
+        imported.start(started, new Application(started, elections));
     }
 
     private record Application(

@@ -4,14 +4,20 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.ClientObserver;
 import io.balsa.spring.internal.config.ConfigImport;
+import io.balsa.spring.internal.config.PostProcessors;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -22,17 +28,26 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 
-/** Loads the {@code balsa:} imports, if there are any, with a dedicated client: no bean exists yet. */
+/** Loads the {@code balsa:} imports for {@link ConfigImportHook}, with a dedicated client: no bean exists yet. */
 final class ConfigImportListener implements SmartApplicationListener {
+    private static final Set<Class<?>> EVENTS = Set.of(
+            ApplicationStartingEvent.class,
+            ApplicationEnvironmentPreparedEvent.class,
+            ApplicationContextInitializedEvent.class,
+            ApplicationFailedEvent.class);
+
+    private final AtomicBoolean isStarting = new AtomicBoolean();
+    private volatile @Nullable PostProcessors processors;
     private volatile @Nullable ConfigImportLifecycle lifecycle;
 
     @Override
     public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ApplicationEnvironmentPreparedEvent.class || type == ApplicationFailedEvent.class;
+        return EVENTS.contains(type);
     }
 
-    /** Returns a position after the environment post-processors, and before the setup of logging. */
+    /** Returns a position directly after the environment post-processors. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE + 11;
@@ -40,20 +55,50 @@ final class ConfigImportListener implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
+        PostProcessors running = processors;
         ConfigImportLifecycle added = lifecycle;
-        if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
-            load(prepared);
+        if (event instanceof ApplicationStartingEvent) {
+            isStarting.set(true);
+            processors = null;
+            lifecycle = null;
+        } else if (event instanceof ApplicationEnvironmentPreparedEvent && running != null) {
+            running.finished();
+        } else if (event instanceof ApplicationContextInitializedEvent initialized && running != null) {
+            ConfigImportLifecycle.attach(initialized.getApplicationContext(), running, added);
         } else if (event instanceof ApplicationFailedEvent failed && added != null) {
             added.failed(failed); // Spring Boot does not report an early failure to a listener that was just added.
         }
     }
 
-    private void load(ApplicationEnvironmentPreparedEvent event) {
-        ConfigurableEnvironment environment = event.getEnvironment();
-        if (!ConfigImport.isRequested(environment)) {
+    /** Adds the imported files to the environment, once for each start of the application. */
+    void load(ConfigurableEnvironment environment, SpringApplication application) {
+        if (!isStarting.getAndSet(false)) {
             return;
         }
+        PostProcessors running = new PostProcessors(application, environment);
+        processors = running;
+        if (isEnabled(environment) && ConfigImport.isRequested(environment)) {
+            // A later post-processor may provide or decrypt the client's settings.
+            ConfigurableEnvironment settings = running.preview();
+            if (isEnabled(settings)) {
+                load(environment, settings, application, running);
+            }
+        }
+    }
+
+    private static boolean isEnabled(ConfigurableEnvironment environment) {
         Binder binder = Binder.get(environment);
+        String name = "balsa.config.enabled";
+        return !StringUtils.hasText(binder.bind(name, String.class).orElse(""))
+                || binder.bind(name, Boolean.class).get();
+    }
+
+    private void load(
+            ConfigurableEnvironment environment,
+            ConfigurableEnvironment settings,
+            SpringApplication application,
+            PostProcessors running) {
+        Binder binder = Binder.get(settings);
         Assert.state(
                 !OnEmbeddedNode.isEnabled(binder),
                 "spring.config.import=balsa: cannot be used with an embedded node, which starts only after the"
@@ -62,16 +107,14 @@ final class ConfigImportListener implements SmartApplicationListener {
         BalsaProperties properties = binder.bindOrCreate(
                 "balsa",
                 Bindable.of(BalsaProperties.class),
-                new BlankProperties(BindHandler.DEFAULT, new PropertySourcesPlaceholdersResolver(environment)));
+                new BlankProperties(BindHandler.DEFAULT, new PropertySourcesPlaceholdersResolver(settings)));
         DefaultSslBundleRegistry bundles = bundles(binder, properties.tls().bundle());
-        ConfigImport imported = new ConfigImport(
-                environment,
-                client(properties, bundles),
-                event.getSpringApplication().getClassLoader());
-        ConfigImportLifecycle added = new ConfigImportLifecycle(imported, bundles);
+        ConfigImport imported =
+                new ConfigImport(environment, settings, client(properties, bundles), application.getClassLoader());
+        ConfigImportLifecycle added = new ConfigImportLifecycle(imported, bundles, environment);
         lifecycle = added;
-        event.getSpringApplication().addListeners(added);
-        imported.load(properties.deadline());
+        application.addListeners(added);
+        imported.load(properties.deadline(), running);
     }
 
     /** Loads only the client's bundle, because the others may depend on imported properties. */

@@ -15,6 +15,8 @@ import org.springframework.context.event.EventListener;
 
 /** The files under a unique prefix, and applications that import them. */
 final class ConfigFiles {
+    static final String MARKER = "..balsa/incomplete";
+
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     final String prefix = "config/" + COUNT.incrementAndGet();
@@ -44,6 +46,16 @@ final class ConfigFiles {
                 .map(file -> Txn.put(key(file.getKey()), file.getValue()))
                 .toArray(TxnOperation[]::new);
         return cluster.client().commit(Txn.when().then(puts)).revision();
+    }
+
+    /** Writes the marker of a push that needs several transactions. */
+    void beginPush() {
+        push(MARKER, prefix + "/");
+    }
+
+    /** Deletes that marker, and returns the push's revision. */
+    long endPush() {
+        return cluster.client().commit(Txn.when().then(Txn.delete(key(MARKER)))).revision();
     }
 
     Instance start(String... properties) {

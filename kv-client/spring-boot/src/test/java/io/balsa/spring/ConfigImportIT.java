@@ -12,7 +12,9 @@ import io.balsa.client.Txn;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,6 +183,35 @@ class ConfigImportIT {
     }
 
     @Test
+    void aDisabledImportContactsNoServer() throws Exception {
+        try (ServerSocketChannel server = ServerSocketChannel.open()) {
+            server.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+            try (Instance instance = files.start(
+                    "balsa.config.enabled=false",
+                    "balsa.endpoints=http://127.0.0.1:" + server.socket().getLocalPort())) {
+                assertThat(instance.context.containsBean("balsaConfigHealthCheck"))
+                        .isFalse();
+            }
+            assertThat(server.accept()).isNull();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("each-version")
+    void applicationFilesRemainUntilOneHasTheConfiguredName() throws Exception {
+        files.push("application.yml", "host: db1\nport: 5432");
+        Warnings warnings = new Warnings();
+        try (Instance instance = files.start(List.of("spring.config.name=orders", "balsa.config.enabled="), warnings)) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+            assertThat(warnings.messages).singleElement().asString().contains(files.key("application.yml"));
+            files.push("orders.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host}:${port:none}")).isEqualTo("db2:none");
+        }
+    }
+
+    @Test
     void mistakesFailAtStartup() {
         String optional = "spring.config.import=optional:balsa:" + files.prefix;
         assertThatThrownBy(files::start)
@@ -188,6 +219,9 @@ class ConfigImportIT {
                 .hasMessageContaining(files.key("application.yml"));
         assertThatThrownBy(() -> files.start("spring.config.import=balsa:/"))
                 .hasMessageContaining("needs a key prefix");
+        assertThatThrownBy(() -> files.start(optional + "/*/")).hasMessageContaining("wildcard");
+        assertThatThrownBy(() -> files.start("spring.config.import=optional:file:none/;optional:balsa:a/"))
+                .hasMessageContaining("mixes balsa:");
         assertThatThrownBy(() -> files.start(optional, "balsa.embedded.id=n1")).hasMessageContaining("embedded node");
         files.push("application.yml", "a: [");
         assertThatThrownBy(() -> files.start(optional)).hasMessageContaining("does not parse");

@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -70,7 +76,7 @@ class ConfigRefreshIT {
             this.work = work;
         }
 
-        @Scheduled(fixedDelay = 20)
+        @Scheduled(fixedDelayString = "${db.delay:20}")
         @LeaderOnly("${election}")
         public void run() {
             work.run();
@@ -89,12 +95,16 @@ class ConfigRefreshIT {
         }
     }
 
-    @ImportAutoConfiguration({RefreshAutoConfiguration.class, ConfigurationPropertiesRebinderAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        PropertyPlaceholderAutoConfiguration.class,
+        RefreshAutoConfiguration.class,
+        ConfigurationPropertiesRebinderAutoConfiguration.class
+    })
     @EnableConfigurationProperties(Database.class)
     static class Beans {
         @Bean
         @RefreshScope
-        Report report(Probe probe, Environment environment) {
+        Report report(Probe probe, Environment environment, @Value("${db.pool:1}") int pool) {
             String address = probe.read(environment);
             return new Report(() -> probe.reported = address);
         }
@@ -196,20 +206,53 @@ class ConfigRefreshIT {
                 .anyMatch(frame -> frame.getMethodName().equals("whileIdle"));
     }
 
-    @Test
-    void aValueThatDoesNotBindIsReportedByName() throws Exception {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            db: {host: db2, port: hunter2}                  | property 'db.port'
+            db: {host: db2, port: 6432, pool: hunter2}      | bean 'scopedTarget.report'
+            db: {host: db2, port: 6432, delay: hunter2}     | bean 'scopedTarget.report'
+            db: {host: db2, port: 6432, pool: '${hunter2}'} | bean 'scopedTarget.report'
+            """)
+    void aValueThatDoesNotBindCostsNoLeadership(String file, String place) throws Exception {
         try (Instance instance = start()) {
-            files.push("application.yml", "db: {host: db1, port: hunter2}");
-            assertThat(files.nextEvent().names()).containsExactly("db.port");
-            assertThat(details(instance)).contains("property 'db.port'").doesNotContain("hunter2");
-            assertThat(warnings.messages.toString())
-                    .contains("property 'db.port'")
-                    .doesNotContain("hunter2");
+            LeadershipGainedEvent gained = instance.nextEvent(LeadershipGainedEvent.class);
+            files.push("application.yml", file);
+            eventually(() -> details(instance).contains("problems"));
+            assertThat(details(instance)).contains("does not bind", place).doesNotContain("hunter2");
+            assertThat(warnings.messages.toString()).contains(place).doesNotContain("hunter2");
+            assertThat(instance.resolve("${db.host}:${db.port}")).isEqualTo("db1:5432");
+            assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(5432);
+            int before = checks.passed.get();
+            eventually(() -> checks.passed.get() > before + 15 || !gained.held().isAlive());
+            probe.reported = "";
+            eventually(() -> probe.reported.equals("db1:5432"));
+            assertThat(instance.recorder.events).isEmpty();
 
             files.push("application.yml", "db: {host: db1, port: 6432}");
             assertThat(files.nextEvent().names()).containsExactly("db.port");
             assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(6432);
             assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
+    void aFailureThatNoNewValueExplainsDoesNotBlockTheChange() throws Exception {
+        try (Instance instance = start()) {
+            probe.between = () -> {
+                throw new IllegalArgumentException("with any values");
+            };
+            files.push("application.yml", "db: {host: db2, port: 5432}");
+            files.nextEvent();
+            assertThat(instance.resolve("${db.host}")).isEqualTo("db2");
+            assertThat(details(instance)).contains("the refresh failed");
+
+            probe.between = () -> {
+                probe.between = () -> {};
+                throw new UncheckedIOException(new ConnectException("only once"));
+            };
+            files.push("application.yml", "db: {host: db3, port: 5432}");
+            files.nextEvent();
+            assertThat(instance.resolve("${db.host}")).isEqualTo("db3");
         }
     }
 }

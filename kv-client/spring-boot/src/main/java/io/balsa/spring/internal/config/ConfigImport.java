@@ -3,37 +3,44 @@ package io.balsa.spring.internal.config;
 import io.balsa.client.BalsaClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
 
 /** The {@code balsa:} imports of one application, from their first load until it stops. */
 public final class ConfigImport implements AutoCloseable {
-    /** The servers' limit on the prefixes of a watch. */
-    private static final int PREFIXES_MAX = 16;
-
     private final ConfigurableEnvironment environment;
     private final BalsaClient client;
     private final List<Slot> slots;
     private final ImportedFiles files;
     private final ImportedSources sources;
-    private final FileWatch watch;
-    private final ConfigUpdates updates;
     private final ScheduledThreadPoolExecutor thread;
+    private final ConfigDataNotFoundAction onNotFound;
+    private volatile FileWatch watch;
+    private volatile ConfigUpdates updates;
+    private volatile Duration deadline = Duration.ZERO;
+    private volatile @Nullable PostProcessors processors;
 
     /**
      * Prepares the imports of an environment.
      *
      * @param environment an environment for which {@link #isRequested} is true
+     * @param settings that environment after its post-processors, which determines the profiles
      * @param client a dedicated client, which this object closes
      * @param classLoader the application's class loader
      */
-    public ConfigImport(ConfigurableEnvironment environment, BalsaClient client, @Nullable ClassLoader classLoader) {
+    public ConfigImport(
+            ConfigurableEnvironment environment,
+            ConfigurableEnvironment settings,
+            BalsaClient client,
+            @Nullable ClassLoader classLoader) {
         this.environment = environment;
         this.client = client;
         thread = new ScheduledThreadPoolExecutor(
@@ -46,10 +53,13 @@ public final class ConfigImport implements AutoCloseable {
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        slots = Slot.in(environment);
-        files = new ImportedFiles(slots, environment, classLoader);
+        slots = RefreshLink.newSlots(environment);
+        files = new ImportedFiles(slots, settings, classLoader);
         sources = new ImportedSources(slots);
-        watch = new FileWatch(client, files.watched(), files.keys(), thread);
+        watch = new FileWatch(client, files.selection(), thread);
+        onNotFound = Binder.get(settings)
+                .bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
+                .orElse(ConfigDataNotFoundAction.FAIL);
         updates = new ConfigUpdates(watch, files, sources, thread);
     }
 
@@ -59,54 +69,97 @@ public final class ConfigImport implements AutoCloseable {
      * @param environment the environment, after Spring Boot has processed its imports
      */
     public static boolean isRequested(ConfigurableEnvironment environment) {
-        return !Slot.in(environment).isEmpty();
+        // The temporary application of Spring Cloud's refresh is closed at once, so its files would never change.
+        return !RefreshLink.newSlots(environment).isEmpty()
+                && !environment.getPropertySources().contains("refreshArgs");
     }
 
     /**
      * Adds the current files to the environment.
      *
      * @param deadline how long to wait for the cluster
+     * @param running the post-processors, which are being applied to the environment
      * @throws ConfigDataLocationNotFoundException if a mandatory import has no files
-     * @throws IllegalStateException if a file is invalid, or a mandatory import cannot be read
+     * @throws IllegalStateException if a file is invalid, a push is incomplete, or a mandatory import cannot be read
      */
-    public void load(Duration deadline) {
-        Assert.state(
-                slots.stream().map(Slot::stem).distinct().count() <= PREFIXES_MAX,
-                "An application can import at most " + PREFIXES_MAX + " balsa: prefixes");
+    public void load(Duration deadline, PostProcessors running) {
+        this.deadline = deadline;
+        startWatch(deadline);
+        String outage = watch.outage().orElse("");
+        FileWatch.Snapshot snapshot = watch.takeChanged().orElse(null);
+        String incomplete = watch.incomplete().orElse(null);
+        if (snapshot == null && incomplete != null) {
+            throw new IllegalStateException(
+                    "Cannot import the configuration: " + incomplete + ". If it was interrupted, repeat it");
+        }
+        Version version = snapshot == null ? sources.version() : files.parse(snapshot, sources.version());
+        for (Slot slot : slots) {
+            if (onNotFound == ConfigDataNotFoundAction.FAIL && !slot.location().isOptional()) {
+                String failed = "Cannot import '" + slot.location() + "': ";
+                Assert.state(snapshot != null, failed + outage);
+                files.missing(slot, version).ifPresent(missing -> {
+                    throw new ConfigDataLocationNotFoundException(slot.location(), failed + missing, null);
+                });
+            }
+        }
+        sources.installFirst(version, environment.getPropertySources());
+        running.imported();
+        processors = running;
+    }
+
+    private void startWatch(Duration wait) {
         try {
-            watch.start(deadline);
+            watch.start(wait);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while importing the configuration", interrupted);
         }
-        String outage = watch.outage().orElse("");
-        FileWatch.Snapshot snapshot = watch.takeChanged().orElse(null);
-        Version version = snapshot == null ? sources.version() : files.parse(snapshot, sources.version());
-        for (Slot slot : mandatorySlots()) {
-            String failed = "Cannot import '" + slot.location() + "': ";
-            Assert.state(snapshot != null, failed + outage);
-            if (!files.importsAny(slot, version.files())) {
-                throw new ConfigDataLocationNotFoundException(
-                        slot.location(),
-                        failed + "there is no key " + slot.stem()
-                                + ".yml or .properties, and none for an active profile",
-                        null);
-            }
+    }
+
+    /**
+     * Takes over the imports of a bootstrap context and closes them, so that a push remains a single change.
+     *
+     * @param other loaded imports, whose sources are now in this environment with a lower precedence
+     */
+    public void absorb(ConfigImport other) {
+        other.close();
+        watch.close();
+        boolean isReachable = watch.outage().isEmpty();
+        files.absorb(other.files);
+        sources.absorb(other.sources);
+        Objects.requireNonNull(processors).inherit(Objects.requireNonNull(other.processors));
+        watch = new FileWatch(client, files.selection(), thread);
+        updates = new ConfigUpdates(watch, files, sources, thread);
+        startWatch(isReachable ? deadline : Duration.ZERO);
+    }
+
+    /**
+     * Connects the imports to the context that will receive their changes.
+     *
+     * @param context the context, which has no beans yet
+     * @param applied the post-processors of its environment
+     */
+    public void attach(ConfigurableApplicationContext context, PostProcessors applied) {
+        applied.inherit(Objects.requireNonNull(processors));
+        processors = applied;
+        if (Libraries.HAS_CLOUD) {
+            RefreshLink.add(context.getEnvironment(), sources);
+            sources.follow(CloudRefresh.DECRYPTED, context.getEnvironment().getPropertySources());
+            CloudRefresh.retainLink(context);
         }
-        sources.install(version, environment.getPropertySources());
     }
 
-    private List<Slot> mandatorySlots() {
-        ConfigDataNotFoundAction action = Binder.get(environment)
-                .bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
-                .orElse(ConfigDataNotFoundAction.FAIL);
-        return slots.stream()
-                .filter(slot -> action == ConfigDataNotFoundAction.FAIL
-                        && !slot.location().isOptional())
-                .toList();
+    /**
+     * Starts applying changes, including those since the first load.
+     *
+     * @param context the attached context, which has started
+     * @param target its part in each update
+     */
+    public void start(ConfigurableApplicationContext context, ConfigUpdates.Target target) {
+        updates.start(context, new Replay(context, sources, Objects.requireNonNull(processors)), target);
     }
 
-    /** {@return the object that applies later changes, once it is started} */
+    /** {@return the object that applies and reports later changes} */
     public ConfigUpdates updates() {
         return updates;
     }

@@ -1,23 +1,24 @@
 package io.balsa.spring.internal.config;
 
+import java.time.DateTimeException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.util.StringUtils;
 
 /** Applies changed files to a running application, one version at a time, and reports what prevents that. */
 public final class ConfigUpdates {
@@ -54,6 +55,8 @@ public final class ConfigUpdates {
     private volatile @Nullable String rejection;
     private volatile @Nullable String refreshFailure;
     private boolean isOutageLogged;
+    private boolean isIncompleteLogged;
+    private boolean isRestrictionLogged;
 
     ConfigUpdates(FileWatch watch, ImportedFiles files, ImportedSources sources, Executor thread) {
         this.watch = watch;
@@ -62,77 +65,180 @@ public final class ConfigUpdates {
         this.thread = thread;
     }
 
-    /**
-     * Starts applying changes, including those since the first load.
-     *
-     * @param context the started application
-     * @param target its part in each update
-     */
-    public void start(ConfigurableApplicationContext context, Target target) {
-        boolean hasCloud = ClassUtils.isPresent(
-                "org.springframework.cloud.context.scope.refresh.RefreshScope",
-                getClass().getClassLoader());
-        Function<Set<String>, List<Runnable>> refreshSteps =
-                hasCloud ? new CloudRefresh(context, gate)::steps : names -> List.of();
-        Consumer<Version> apply = version -> {
-            Set<String> names = version.changesSince(sources.version());
-            gate.whileIdle(
-                    () -> sources.install(version, context.getEnvironment().getPropertySources()));
-            if (!names.isEmpty()) {
-                LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
-                        + names.size());
-                refreshFailure = null;
-                target.refresh(() -> refreshSteps.apply(names).forEach(this::attempt));
-                attempt(() -> target.changed(version.revision(), names));
-            }
-        };
+    void start(ConfigurableApplicationContext context, Replay replay, Target target) {
+        Update update = new Update(context, replay, target);
+        logFallbacks(List.of());
         watch.subscribe(() -> {
             if (!isQueued.getAndSet(true)) {
-                thread.execute(() -> update(apply));
+                thread.execute(() -> update(update));
             }
         });
     }
 
-    private void update(Consumer<Version> apply) {
+    /** The changes to one context. They hold a lock, which keeps them apart from Spring Cloud's refresh. */
+    private final class Update {
+        private final ConfigurableApplicationContext context;
+        private final Replay replay;
+        private final Target target;
+        private final @Nullable CloudRefresh cloud;
+        private final Object lock;
+
+        Update(ConfigurableApplicationContext context, Replay replay, Target target) {
+            this.context = context;
+            this.replay = replay;
+            this.target = target;
+            cloud = Libraries.HAS_CLOUD ? new CloudRefresh(context, gate) : null;
+            lock = cloud == null ? context.getEnvironment() : cloud.lock();
+            if (cloud != null) {
+                cloud.afterBootstrapRefresh(() -> {
+                    if (!updating.isHeldByCurrentThread()) {
+                        attempt(() -> install(sources.version()));
+                    }
+                });
+            }
+        }
+
+        /** @throws UnusableConfigException if the application keeps its values */
+        void apply(Version version) {
+            Version previous = sources.version();
+            Set<String> names = version.changesSince(previous);
+            synchronized (lock) {
+                install(version);
+                if (!names.isEmpty()) {
+                    refreshFailure = null;
+                    target.refresh(() -> refreshOrRevert(version, previous, names));
+                }
+            }
+            rejection = null;
+            logFallbacks(previous.fallbacks());
+            if (!names.isEmpty()) {
+                LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
+                        + names.size());
+                attempt(() -> target.changed(version.revision(), names));
+            }
+        }
+
+        private void install(Version version) {
+            ImportedSources.Plan plan = replay.plan(version);
+            gate.whileIdle(() -> sources.install(plan, context.getEnvironment().getPropertySources()));
+        }
+
+        /** Only creating a bean shows whether it accepts a value, so a bad value is in the environment until then. */
+        private void refreshOrRevert(Version version, Version previous, Set<String> names) {
+            RedactedException invalid = refreshUntilInvalid(names);
+            if (invalid == null) {
+                return;
+            }
+            install(previous);
+            if (refreshUntilInvalid(names) == null) {
+                throw new UnusableConfigException(
+                        "revision " + version.revision() + " has a value that does not bind: " + invalid.getMessage());
+            }
+            install(version); // The change is not the cause, and a broken bean must not block all changes.
+            steps(names).forEach(ConfigUpdates.this::attempt);
+        }
+
+        /** Refreshes the beans, and returns the first failure that an invalid value explains. */
+        private @Nullable RedactedException refreshUntilInvalid(Set<String> names) {
+            for (Runnable step : steps(names)) {
+                Throwable failure = run(step);
+                if (failure != null && isInvalidValue(failure)) {
+                    return new RedactedException(failure);
+                }
+                report(failure);
+            }
+            return null;
+        }
+
+        private List<Runnable> steps(Set<String> names) {
+            return cloud == null ? List.of() : cloud.steps(names);
+        }
+    }
+
+    private void update(Update update) {
         isQueued.set(false);
         updating.lock();
         try {
             attempt(() -> {
-                logOutage();
-                watch.takeChanged().flatMap(this::parse).ifPresent(apply);
+                logWatch();
+                watch.takeChanged().ifPresent(snapshot -> apply(snapshot, update));
             });
         } finally {
             updating.unlock();
         }
     }
 
-    private void logOutage() {
+    private void apply(FileWatch.Snapshot snapshot, Update update) {
+        try {
+            update.apply(files.parse(snapshot, sources.version()));
+        } catch (UnusableConfigException unusable) {
+            LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
+            rejection = unusable.getMessage();
+        }
+    }
+
+    /** Logs each state of the watch when it begins. */
+    private void logWatch() {
         String outage = watch.outage().orElse(null);
         if (outage != null && !isOutageLogged) {
             LOG.warn("Cannot read the configuration; retrying: " + outage);
         }
         isOutageLogged = outage != null;
+        String incomplete = incomplete();
+        if (incomplete != null && !isIncompleteLogged) {
+            LOG.warn(StringUtils.capitalize(incomplete));
+        }
+        isIncompleteLogged = incomplete != null;
+        String restriction = watch.restriction().orElse(null);
+        if (restriction != null && !isRestrictionLogged) {
+            LOG.warn(StringUtils.capitalize(restriction));
+        }
+        isRestrictionLogged = restriction != null;
     }
 
-    private Optional<Version> parse(FileWatch.Snapshot snapshot) {
-        try {
-            Version version = files.parse(snapshot, sources.version());
-            rejection = null;
-            return Optional.of(version);
-        } catch (UnusableConfigException unusable) {
-            LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
-            rejection = unusable.getMessage();
-            return Optional.empty();
-        }
+    private @Nullable String incomplete() {
+        return watch.incomplete()
+                .map(push -> push + "; keeping the current values. If it was interrupted, repeat it")
+                .orElse(null);
+    }
+
+    private void logFallbacks(List<String> logged) {
+        sources.version().fallbacks().stream()
+                .filter(key -> !logged.contains(key))
+                .forEach(key -> LOG.warn("Importing " + key + ", because its prefix has no file that"
+                        + " spring.config.name selects. Such a file would replace it; to keep it, import it by name"));
+    }
+
+    /** Returns whether a value explains a failure, as opposed to a passing cause such as an unreachable database. */
+    private static boolean isInvalidValue(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof BindException
+                        || cause instanceof TypeMismatchException
+                        || cause instanceof ConversionException
+                        || cause instanceof DateTimeException
+                        || cause instanceof IllegalArgumentException
+                        // Spring drops the cause of this one.
+                        || String.valueOf(cause.getMessage()).startsWith("Encountered invalid @Scheduled"));
     }
 
     /** Runs a step, whose failure must not prevent the others. */
     private void attempt(Runnable step) {
+        report(run(step));
+    }
+
+    private @Nullable Throwable run(Runnable step) {
         try {
             if (!isStopped) {
                 step.run();
             }
+            return null;
         } catch (Throwable failure) {
+            return failure;
+        }
+    }
+
+    private void report(@Nullable Throwable failure) {
+        if (failure != null) {
             RedactedException redacted = new RedactedException(failure);
             LOG.warn("The refresh failed: " + redacted.getMessage(), redacted);
             refreshFailure = "the refresh failed: " + redacted.getMessage();
@@ -145,7 +251,12 @@ public final class ConfigUpdates {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("revision", version.revision());
         details.put("files", version.files());
-        List<String> problems = Stream.of(watch.outage().orElse(null), rejection, refreshFailure)
+        List<String> problems = Stream.of(
+                        watch.outage().orElse(null),
+                        watch.restriction().orElse(null),
+                        incomplete(),
+                        rejection,
+                        refreshFailure)
                 .filter(Objects::nonNull)
                 .toList();
         if (!problems.isEmpty()) {

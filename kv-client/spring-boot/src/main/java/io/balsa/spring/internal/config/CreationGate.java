@@ -16,6 +16,11 @@ final class CreationGate {
         return new GuardedScope(scope, this);
     }
 
+    /** Returns the scope behind the gates of all imports. */
+    static Scope unguarded(Scope scope) {
+        return scope instanceof GuardedScope guarded ? unguarded(guarded.scope) : scope;
+    }
+
     /** Runs a change as soon as no bean is being created. */
     synchronized void whileIdle(Runnable change) {
         try {

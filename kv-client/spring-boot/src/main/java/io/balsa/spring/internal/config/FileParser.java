@@ -20,7 +20,6 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
-import org.springframework.util.StringUtils;
 
 /** Parses a file with Spring's loaders, and selects the documents that apply to this application. */
 final class FileParser {
@@ -50,11 +49,12 @@ final class FileParser {
     /**
      * Returns the active documents of a file, highest precedence first.
      *
+     * @param format one of the {@link #extensions}
      * @throws UnusableConfigException if the file is invalid
      */
-    List<EnumerablePropertySource<?>> parse(String key, byte[] content) {
+    List<EnumerablePropertySource<?>> parse(String key, String format, byte[] content) {
         List<EnumerablePropertySource<?>> active = new ArrayList<>();
-        for (EnumerablePropertySource<?> document : load(key, new StoredFile(key, content))) {
+        for (EnumerablePropertySource<?> document : load(key, format, new StoredFile(key, format, content))) {
             if (isActive(key, document)) {
                 rejectLocalOnly(key, document);
                 active.add(0, document);
@@ -63,9 +63,9 @@ final class FileParser {
         return active;
     }
 
-    private List<EnumerablePropertySource<?>> load(String key, StoredFile file) {
+    private List<EnumerablePropertySource<?>> load(String key, String format, StoredFile file) {
         try {
-            PropertySourceLoader loader = Objects.requireNonNull(loaders.get(StringUtils.getFilenameExtension(key)));
+            PropertySourceLoader loader = Objects.requireNonNull(loaders.get(format));
             return loader.load(file.getDescription(), file).stream()
                     .<EnumerablePropertySource<?>>map(document -> (EnumerablePropertySource<?>) document)
                     .toList();

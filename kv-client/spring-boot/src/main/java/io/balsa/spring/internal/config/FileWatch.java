@@ -3,16 +3,22 @@ package io.balsa.spring.internal.config;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Change;
 import io.balsa.client.Changes;
+import io.balsa.client.ForbiddenException;
 import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the files of all imports. It uses one watch instead of a cache per prefix, which would split a transaction
- * that spans imports, and could not distinguish deleted files from an empty cluster. Thread-safe.
+ * that spans imports, and could not distinguish deleted files from an empty cluster. While the marker of an
+ * incomplete push exists, it publishes nothing. Thread-safe.
  */
 final class FileWatch implements WatchListener {
     private static final long DENIED_RETRY_SECONDS = 5;
+    private static final int MARKER_CHARACTERS_MAX = 200;
 
     /**
      * The files at one revision.
@@ -34,35 +42,53 @@ final class FileWatch implements WatchListener {
     record Snapshot(long revision, Map<String, KeyValue> files, Set<String> deleted) {}
 
     private final BalsaClient client;
-    private final Watched watched;
-    private final Set<String> keys;
+    private final Selection selection;
     private final ScheduledExecutorService timer;
     private final CountDownLatch responded = new CountDownLatch(1);
     private volatile Runnable listener = () -> {};
     private final AtomicReference<@Nullable Snapshot> pending = new AtomicReference<>();
     private volatile @Nullable String outage = "no server has responded";
+    private volatile CompletableFuture<Watch> opened = new CompletableFuture<>();
+    private volatile boolean isClosed;
+    private volatile @Nullable String incomplete;
+    private volatile @Nullable String restriction;
 
     // Accessed only by the watch's calls, which never overlap.
     private final Map<String, KeyValue> files = new HashMap<>();
     private final Set<String> deleted = new HashSet<>();
-    private boolean isListing;
+    /** The prefix of each incomplete push, by the key of its marker. */
+    private final SortedMap<String, String> markers = new TreeMap<>();
 
-    FileWatch(BalsaClient client, Watched watched, Set<String> keys, ScheduledExecutorService timer) {
+    private boolean isListing;
+    private boolean isRestricted;
+    private boolean wasFullyPermitted;
+
+    FileWatch(BalsaClient client, Selection selection, ScheduledExecutorService timer) {
         this.client = client;
-        this.watched = watched;
-        this.keys = keys;
+        this.selection = selection;
         this.timer = timer;
     }
 
-    /** Starts the watch, which ends with the client, and waits for the files, a denial or the deadline. */
+    /** Starts the watch, which ends with the client, and waits for complete files, a denial or the deadline. */
     void start(Duration deadline) throws InterruptedException {
-        open();
+        open(false);
         boolean unused = responded.await(TimeUnit.NANOSECONDS.convert(deadline), TimeUnit.NANOSECONDS);
     }
 
-    private void open() {
+    private void open(boolean restricted) {
+        isRestricted = restricted;
         reset(0);
-        var unused = client.watchAsync(watched.initial(), this);
+        Watched watched = restricted ? selection.restricted() : selection.complete();
+        opened = client.watchAsync(watched.initial(), this);
+        if (isClosed) {
+            close();
+        }
+    }
+
+    /** Ends the watch before its client does. */
+    void close() {
+        isClosed = true;
+        var unused = opened.thenAccept(Watch::close);
     }
 
     /** Calls a listener, which must not block, now and whenever the files or the outage may have changed. */
@@ -80,8 +106,19 @@ final class FileWatch implements WatchListener {
         return Optional.ofNullable(outage);
     }
 
+    /** Describes the push whose marker holds back the files. */
+    Optional<String> incomplete() {
+        return Optional.ofNullable(incomplete);
+    }
+
+    /** Describes what the application misses because of its permissions. */
+    Optional<String> restriction() {
+        return Optional.ofNullable(restriction);
+    }
+
     @Override
     public void reset(long revision) {
+        markers.clear();
         files.clear();
         deleted.clear();
         isListing = true;
@@ -92,7 +129,10 @@ final class FileWatch implements WatchListener {
         boolean isRelevant = false;
         for (Change change : changes.changes()) {
             String key = change.key().text();
-            if (key != null && keys.contains(key)) {
+            if (key != null && selection.markers().contains(key)) {
+                isRelevant = true;
+                change.now().ifPresentOrElse(marker -> markers.put(key, printable(marker)), () -> markers.remove(key));
+            } else if (key != null && selection.files().contains(key)) {
                 isRelevant = true;
                 if (change.now().isPresent()) {
                     files.put(key, change.now().get());
@@ -107,6 +147,11 @@ final class FileWatch implements WatchListener {
         }
     }
 
+    private static String printable(KeyValue marker) {
+        String text = new String(marker.valueBytes(), StandardCharsets.UTF_8);
+        return text.substring(0, Math.min(text.length(), MARKER_CHARACTERS_MAX)).replaceAll("\\p{C}", "?");
+    }
+
     @Override
     public void progress(long revision) {
         if (isListing || outage != null) {
@@ -116,9 +161,17 @@ final class FileWatch implements WatchListener {
     }
 
     private void publish(long revision) {
-        pending.set(new Snapshot(revision, Map.copyOf(files), Set.copyOf(deleted)));
-        outage = null;
-        responded.countDown();
+        wasFullyPermitted |= !isRestricted;
+        restriction = isRestricted ? selection.restriction() : null;
+        if (markers.isEmpty()) {
+            pending.set(new Snapshot(revision, Map.copyOf(files), Set.copyOf(deleted)));
+            incomplete = null;
+            outage = null;
+            responded.countDown();
+        } else {
+            incomplete = "a push or rollback of '" + markers.get(markers.firstKey()) + "' is incomplete";
+            outage = null;
+        }
         listener.run();
     }
 
@@ -130,8 +183,12 @@ final class FileWatch implements WatchListener {
 
     @Override
     public void refused(NotAppliedException reason) {
+        if (reason instanceof ForbiddenException && !isRestricted && !wasFullyPermitted) {
+            timer.execute(() -> open(true));
+            return;
+        }
         disconnected(String.valueOf(reason.getMessage()));
         responded.countDown();
-        var unused = timer.schedule(this::open, DENIED_RETRY_SECONDS, TimeUnit.SECONDS);
+        var unused = timer.schedule(() -> open(false), DENIED_RETRY_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,12 +1,15 @@
 package io.balsa.spring.internal.config;
 
 import io.balsa.client.KeyValue;
-import io.balsa.client.Watched;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,33 +18,85 @@ import org.springframework.core.env.Environment;
 
 /** Determines which keys an application imports, and turns a snapshot of them into a {@link Version}. */
 final class ImportedFiles {
-    private final Map<Slot, List<String>> keysBySlot = new LinkedHashMap<>();
+    /** Both with the highest precedence first. */
+    private final Map<Slot, List<Location.File>> filesBySlot = new LinkedHashMap<>();
+
+    private final Map<Location, List<Location.File>> filesByLocation = new LinkedHashMap<>();
     private final FileParser parser;
+    /** The parser of each slot of a bootstrap context, which can have other profiles. */
+    private final Map<Slot, FileParser> bootstrapParsers = new HashMap<>();
 
     ImportedFiles(List<Slot> slots, Environment environment, @Nullable ClassLoader classLoader) {
         parser = new FileParser(environment, classLoader);
-        slots.forEach(slot -> keysBySlot.put(slot, slot.keys(environment, parser.extensions())));
+        List<String> profiles = new ArrayList<>();
+        String[] active = environment.getActiveProfiles();
+        for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
+            profiles.add(0, "-" + profile);
+        }
+        for (Slot slot : slots) {
+            List<Location.File> files = new ArrayList<>();
+            List<Location> locations = slot.locations(parser.extensions());
+            // Within a group, the profile counts more than the location.
+            for (String variant : slot.isProfileSpecific() ? profiles : List.of("")) {
+                for (Location location : locations) {
+                    List<Location.File> ofLocation = location.files(variant);
+                    for (Location.File file : ofLocation) {
+                        // A file that a group names twice has the lower position.
+                        files.removeIf(higher -> higher.key().equals(file.key()) && !file.isFallback());
+                        files.add(file);
+                    }
+                    filesByLocation
+                            .computeIfAbsent(location, unused -> new ArrayList<>())
+                            .addAll(ofLocation);
+                }
+            }
+            filesBySlot.put(slot, files);
+        }
     }
 
-    Watched watched() {
-        return keysBySlot.keySet().stream()
-                .map(Slot::stem)
-                .distinct()
-                .map(Watched::prefix)
-                .reduce(Watched::and)
-                .orElseThrow();
+    /** Adds the slots of a bootstrap context, with the lowest precedence. */
+    void absorb(ImportedFiles other) {
+        other.filesBySlot.forEach((slot, files) -> {
+            if (filesBySlot.keySet().stream().noneMatch(own -> own.name().equals(slot.name()))) {
+                filesBySlot.put(slot, files);
+                bootstrapParsers.put(slot, other.parser);
+            }
+        });
+        other.filesByLocation.forEach(filesByLocation::putIfAbsent);
     }
 
-    Set<String> keys() {
-        return keysBySlot.values().stream().flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
+    Selection selection() {
+        Set<String> keys = filesBySlot.values().stream()
+                .flatMap(List::stream)
+                .map(Location.File::key)
+                .collect(Collectors.toUnmodifiableSet());
+        return Selection.of(List.copyOf(filesByLocation.keySet()), keys);
     }
 
-    /** Returns whether any of the keys is a file of the import that a slot belongs to. */
-    boolean importsAny(Slot slot, Collection<String> keys) {
-        return keysBySlot.entrySet().stream()
-                .filter(entry -> entry.getKey().stem().equals(slot.stem()))
-                .flatMap(entry -> entry.getValue().stream())
-                .anyMatch(keys::contains);
+    /** Describes what a version lacks if a slot's import is mandatory. */
+    Optional<String> missing(Slot slot, Version version) {
+        List<Location> locations = slot.locations(parser.extensions());
+        for (Location location : locations) {
+            String key = location.isFile() ? location.files("").get(0).key() : null;
+            if (key != null && !location.isOptional() && !version.files().contains(key)) {
+                return Optional.of("there is no key " + key);
+            }
+        }
+        if (locations.stream().anyMatch(location -> hasAny(location, version.files()))) {
+            return Optional.empty();
+        }
+        return Optional.of(locations.stream()
+                .flatMap(location -> location.stems().stream())
+                .collect(Collectors.joining(
+                        ".yml, ", "there is no key ", ".yml or .properties, and none for an active profile")));
+    }
+
+    private List<Location.File> files(Location location) {
+        return filesByLocation.getOrDefault(location, List.of());
+    }
+
+    private boolean hasAny(Location location, Collection<String> keys) {
+        return files(location).stream().anyMatch(file -> keys.contains(file.key()));
     }
 
     /**
@@ -50,25 +105,48 @@ final class ImportedFiles {
      * @throws UnusableConfigException if a file is invalid, or all files of an import have vanished without a deletion
      */
     Version parse(FileWatch.Snapshot snapshot, Version previous) {
-        List<String> found = new ArrayList<>();
-        List<List<EnumerablePropertySource<?>>> documents = new ArrayList<>();
-        keysBySlot.forEach((slot, keys) -> {
-            if (importsAny(slot, previous.files())
-                    && !importsAny(slot, snapshot.files().keySet())
-                    && !importsAny(slot, snapshot.deleted())) {
+        Set<String> existing = snapshot.files().keySet();
+        for (Location location : filesByLocation.keySet()) {
+            if (hasAny(location, previous.files())
+                    && !hasAny(location, existing)
+                    && !hasAny(location, snapshot.deleted())) {
                 throw new UnusableConfigException(
-                        slot.stem() + "*", "is missing, as in a new, empty cluster; push the files again");
+                        location.defaultStem() + "*", "is missing, as in a new, empty cluster; push the files again");
             }
+        }
+        Set<String> found = new LinkedHashSet<>();
+        List<String> fallbacks = new ArrayList<>();
+        List<List<EnumerablePropertySource<?>>> documents = new ArrayList<>();
+        Set<String> foundInBootstrap = new HashSet<>();
+        filesBySlot.forEach((slot, files) -> {
             List<EnumerablePropertySource<?>> ofSlot = new ArrayList<>();
-            for (String key : keys) {
-                KeyValue file = snapshot.files().get(key);
-                if (file != null) {
-                    found.add(key);
-                    ofSlot.addAll(parser.parse(key, file.valueBytes()));
+            for (Location.File file : files) {
+                KeyValue stored = snapshot.files().get(file.key());
+                if (stored == null || isReplaced(file, existing)) {
+                    continue;
+                }
+                // Spring loads a file once in each context.
+                boolean isFirst = found.add(file.key());
+                if (bootstrapParsers.containsKey(slot) && !file.isFallback()) {
+                    isFirst = foundInBootstrap.add(file.key());
+                }
+                if (isFirst) {
+                    ofSlot.addAll(bootstrapParsers
+                            .getOrDefault(slot, parser)
+                            .parse(file.key(), file.extension(), stored.valueBytes()));
+                    if (file.isFallback()) {
+                        fallbacks.add(file.key());
+                    }
                 }
             }
             documents.add(ofSlot);
         });
-        return new Version(snapshot.revision(), List.copyOf(found), documents);
+        return new Version(snapshot.revision(), List.copyOf(found), fallbacks, documents);
+    }
+
+    private boolean isReplaced(Location.File file, Set<String> existing) {
+        return file.isFallback()
+                && files(file.location()).stream()
+                        .anyMatch(other -> !other.isFallback() && existing.contains(other.key()));
     }
 }

@@ -1,72 +1,96 @@
 package io.balsa.spring.internal.config;
 
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
-import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
- * An empty property source that marks where imported files belong. An import has two, because Spring Boot gives
- * profile-specific files a different precedence. Spring Cloud's refresh endpoint replaces only these markers, so it
- * cannot discard the last good values.
+ * The position of imported files among the property sources, where an empty source marks it. An import has two, because
+ * Spring Boot gives profile-specific files a different precedence.
+ *
+ * @param location one location, or a group of them
+ * @param names the values of {@code spring.config.name}
  */
-final class Slot extends MapPropertySource {
+record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSpecific) {
     static final String SCHEME = "balsa:";
 
-    private final ConfigDataLocation location;
-    private final boolean profileSpecific;
+    /** An unlisted property, by which a marker is recognized behind a wrapper. */
+    private static final String PROPERTY = "balsa:slot";
 
-    Slot(ConfigDataLocation location, boolean profileSpecific) {
-        super(SCHEME + prefixOf(location) + (profileSpecific ? " (profiles)" : ""), Map.of());
-        this.location = location;
-        this.profileSpecific = profileSpecific;
-    }
+    private static final String POSITION = " (position)";
 
-    private static String prefixOf(ConfigDataLocation location) {
-        String prefix = StringUtils.trimTrailingCharacter(location.getNonPrefixedValue(SCHEME), '/');
-        Assert.hasText(prefix, "The import '" + location + "' needs a key prefix, such as balsa:config/orders");
-        return prefix + "/";
+    Slot {
+        for (ConfigDataLocation part : location.split()) {
+            Assert.state(
+                    part.hasPrefix(SCHEME),
+                    "The group '" + location + "' mixes balsa: with other locations. Separate them with a comma");
+            Assert.hasText(
+                    StringUtils.trimTrailingCharacter(part.getNonPrefixedValue(SCHEME), '/'),
+                    "The import '" + location + "' needs a key prefix, such as balsa:config/orders");
+        }
     }
 
     /** Returns the slots of an environment, highest precedence first. */
     static List<Slot> in(ConfigurableEnvironment environment) {
-        return environment.getPropertySources().stream()
-                .filter(Slot.class::isInstance)
-                .map(Slot.class::cast)
-                .toList();
-    }
-
-    ConfigDataLocation location() {
-        return location;
-    }
-
-    boolean isProfileSpecific() {
-        return profileSpecific;
-    }
-
-    /** Returns the key prefix that all files of this import share. */
-    String stem() {
-        return prefixOf(location) + "application";
-    }
-
-    /** Returns the keys of the files that belong here if they exist, highest precedence first. */
-    List<String> keys(Environment environment, List<String> extensions) {
-        List<String> names = new ArrayList<>();
-        if (profileSpecific) {
-            String[] active = environment.getActiveProfiles();
-            for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
-                names.add(0, stem() + "-" + profile);
+        List<Slot> slots = new ArrayList<>();
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (source.getName().startsWith(SCHEME) && source.getProperty(PROPERTY) instanceof Slot slot) {
+                slots.add(slot);
+            } else if (source.getName().startsWith(SCHEME) && source.getName().endsWith(POSITION)) {
+                throw new IllegalStateException("An EnvironmentPostProcessor has replaced '" + source.getName()
+                        + "' with a copy before its files were loaded. Give it an order above"
+                        + " ConfigDataEnvironmentPostProcessor.ORDER + 1");
             }
-        } else {
-            names.add(stem());
         }
-        return names.stream()
-                .flatMap(name -> extensions.stream().map(extension -> name + "." + extension))
-                .toList();
+        return slots;
+    }
+
+    /** Returns the name of the marker, which is the same for all spellings of a location. */
+    String name() {
+        return Stream.of(location.split())
+                        .map(part -> StringUtils.trimTrailingCharacter(part.getValue(), '/'))
+                        .collect(Collectors.joining(";"))
+                + qualifier()
+                + (isProfileSpecific ? " (profiles)" : POSITION);
+    }
+
+    /** Returns what distinguishes this slot's sources from those of a bootstrap context that has the same import. */
+    String qualifier() {
+        return names.equals(List.of(Location.DEFAULT_NAME)) ? "" : " " + names;
+    }
+
+    /** Returns the marker. It has the type of a local file, which Spring Cloud requires to preserve its position. */
+    PropertySource<?> marker() {
+        return new OriginTrackedMapPropertySource(name(), new AbstractMap<String, Object>() {
+            @Override
+            public @Nullable Object get(@Nullable Object key) {
+                return PROPERTY.equals(key) ? Slot.this : null;
+            }
+
+            @Override
+            public Set<Map.Entry<String, Object>> entrySet() {
+                return Set.of();
+            }
+        });
+    }
+
+    /** Returns the locations of the group, highest precedence first. */
+    List<Location> locations(List<String> extensions) {
+        List<Location> locations = new ArrayList<>();
+        for (ConfigDataLocation part : location.split()) {
+            locations.add(0, Location.of(part, names, extensions));
+        }
+        return locations;
     }
 }

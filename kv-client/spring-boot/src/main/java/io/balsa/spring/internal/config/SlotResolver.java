@@ -1,62 +1,42 @@
 package io.balsa.spring.internal.config;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.config.ConfigData;
-import org.springframework.boot.context.config.ConfigDataLoader;
-import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
-import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Binder;
 
 /** Turns each {@code balsa:} location into {@link Slot}s, without contacting the cluster. */
-final class SlotResolver
-        implements ConfigDataLocationResolver<SlotResolver.SlotResource>, ConfigDataLoader<SlotResolver.SlotResource> {
+final class SlotResolver implements ConfigDataLocationResolver<SlotLoader.Resource> {
+    /** Sees no configuration file, so that, as for local files, none can set {@code spring.config.name}. */
+    private final Binder initial;
+
+    SlotResolver(Binder initial) {
+        this.initial = initial;
+    }
+
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(Slot.SCHEME);
+        return location.getValue().contains(Slot.SCHEME)
+                && Stream.of(location.split()).anyMatch(part -> part.hasPrefix(Slot.SCHEME));
     }
 
     @Override
-    public List<SlotResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return List.of(new SlotResource(new Slot(location, false)));
+    public List<SlotLoader.Resource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return slot(location, false);
     }
 
     @Override
-    public List<SlotResource> resolveProfileSpecific(
+    public List<SlotLoader.Resource> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        return List.of(new SlotResource(new Slot(location, true)));
+        return slot(location, true);
     }
 
-    @Override
-    public ConfigData load(ConfigDataLoaderContext context, SlotResource resource) {
-        return resource.slot.isProfileSpecific()
-                ? new ConfigData(List.of(resource.slot), ConfigData.Option.PROFILE_SPECIFIC)
-                : new ConfigData(List.of(resource.slot));
-    }
-
-    static final class SlotResource extends ConfigDataResource {
-        private final Slot slot;
-
-        SlotResource(Slot slot) {
-            this.slot = slot;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof SlotResource resource && slot.equals(resource.slot);
-        }
-
-        @Override
-        public int hashCode() {
-            return slot.hashCode();
-        }
-
-        @Override
-        public String toString() {
-            return slot.getName();
-        }
+    private List<SlotLoader.Resource> slot(ConfigDataLocation location, boolean isProfileSpecific) {
+        String[] names =
+                initial.bind("spring.config.name", String[].class).orElse(new String[] {Location.DEFAULT_NAME});
+        return List.of(new SlotLoader.Resource(new Slot(location, List.of(names), isProfileSpecific)));
     }
 }

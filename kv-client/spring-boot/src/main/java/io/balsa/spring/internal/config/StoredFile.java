@@ -19,8 +19,8 @@ final class StoredFile extends ByteArrayResource {
 
     private final String key;
 
-    StoredFile(String key, byte[] content) {
-        super(key.endsWith(".properties") ? escape(decode(key, content)) : content);
+    StoredFile(String key, String format, byte[] content) {
+        super(format.equals("properties") ? escape(decode(key, content)) : content);
         this.key = key;
     }
 

@@ -5,6 +5,10 @@ final class UnusableConfigException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
     UnusableConfigException(String key, String problem) {
-        super(Slot.SCHEME + key + " " + problem);
+        this(Slot.SCHEME + key + " " + problem);
+    }
+
+    UnusableConfigException(String problem) {
+        super(problem);
     }
 }

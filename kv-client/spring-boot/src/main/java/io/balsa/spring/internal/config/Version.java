@@ -13,9 +13,11 @@ import org.springframework.core.env.EnumerablePropertySource;
  * The parsed files of one revision.
  *
  * @param files the keys of the files, highest precedence first
+ * @param fallbacks those of the files that {@code spring.config.name} does not select
  * @param documents the active documents of each slot, both with the highest precedence first
  */
-record Version(long revision, List<String> files, List<List<EnumerablePropertySource<?>>> documents) {
+record Version(
+        long revision, List<String> files, List<String> fallbacks, List<List<EnumerablePropertySource<?>>> documents) {
     /** Returns the names of the properties that were added, changed, moved to another document or removed. */
     Set<String> changesSince(Version previous) {
         Map<String, Map<String, String>> before = previous.definitions();

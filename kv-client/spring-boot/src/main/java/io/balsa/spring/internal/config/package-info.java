@@ -2,8 +2,9 @@
  * Implements {@code spring.config.import=balsa:PREFIX}. This package is not part of the public API.
  *
  * <p>While Spring Boot processes imports, {@code SlotResolver} only marks their positions among the property sources.
- * {@code ConfigImport} fills those afterwards, when the profiles and the client's settings are final, and
- * {@code ConfigUpdates} applies later changes.
+ * {@code ConfigImport} fills those directly afterwards, so that the other environment post-processors see the files.
+ * {@code ConfigUpdates} applies later changes: {@code Replay} repeats the post-processors on a trial environment with the
+ * new files, and {@code ImportedSources} switches the application to the result in one step.
  */
 @NullMarked
 package io.balsa.spring.internal.config;

@@ -18,7 +18,7 @@ final class FileParserTest {
     private final FileParser parser = new FileParser(new StandardEnvironment(), null);
 
     private List<String> parse(String extension, String text, Charset charset) {
-        return parser.parse("p/application." + extension, text.getBytes(charset)).stream()
+        return parser.parse("p/application." + extension, extension, text.getBytes(charset)).stream()
                 .flatMap(document ->
                         Stream.of(document.getPropertyNames()).map(name -> name + "=" + document.getProperty(name)))
                 .toList();

@@ -3,6 +3,7 @@ package io.balsa.spring.internal.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +16,29 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySourcesPropertyResolver;
 
 final class ImportedSourcesTest {
+    private static final List<String> NAMES = List.of("application");
+
     private final ConfigDataLocation location = ConfigDataLocation.of("balsa:p");
-    private final List<Slot> slots = List.of(new Slot(location, true), new Slot(location, false));
+    private final List<Slot> slots = List.of(new Slot(location, NAMES, true), new Slot(location, NAMES, false));
     private final ImportedSources imported = new ImportedSources(slots);
     private final List<String> observed = new ArrayList<>();
 
     private final MutablePropertySources sources = new MutablePropertySources() {
         @Override
-        public void addBefore(String name, PropertySource<?> source) {
-            super.addBefore(name, source);
+        public void addFirst(PropertySource<?> source) {
+            super.addFirst(source);
+            observe(this);
+        }
+
+        @Override
+        public void addAfter(String name, PropertySource<?> source) {
+            super.addAfter(name, source);
+            observe(this);
+        }
+
+        @Override
+        public void replace(String name, PropertySource<?> source) {
+            super.replace(name, source);
             observe(this);
         }
 
@@ -40,19 +55,39 @@ final class ImportedSourcesTest {
     }
 
     private void install(Map<String, Object> profile, Map<String, Object> base) {
-        imported.install(
-                new Version(
-                        1,
-                        List.of(),
-                        List.of(
-                                List.of(new MapPropertySource("profile", profile)),
-                                List.of(new MapPropertySource("base", base)))),
-                sources);
+        install(profile, base, null);
+    }
+
+    /** @param decrypted what a post-processor puts before the files, if anything */
+    private void install(
+            Map<String, Object> profile, Map<String, Object> base, @Nullable Map<String, Object> decrypted) {
+        ImportedSources.Generation next = imported.prepare(new Version(
+                1,
+                List.of(),
+                List.of(),
+                List.of(
+                        List.of(new MapPropertySource("profile", profile)),
+                        List.of(new MapPropertySource("base", base)))));
+        List<String> order = new ArrayList<>();
+        Map<String, PropertySource<?>> results = new HashMap<>();
+        Map<String, @Nullable PropertySource<?>> derived = new HashMap<>();
+        derived.put("decrypted", null);
+        if (decrypted != null) {
+            order.add("decrypted");
+            results.put("decrypted", new MapPropertySource("decrypted", decrypted));
+            derived.putAll(results);
+        }
+        next.sources().forEach((marker, documents) -> {
+            documents.forEach(document -> order.add(document.getName()));
+            documents.forEach(document -> results.put(document.getName(), document));
+            order.add(marker);
+        });
+        imported.install(new ImportedSources.Plan(next, order, results, derived, false), sources);
     }
 
     @BeforeEach
     void installFirstVersion() {
-        slots.forEach(sources::addLast);
+        slots.forEach(slot -> sources.addLast(slot.marker()));
         install(Map.of("host", "db1"), Map.of("port", 5432, "path", "/old"));
         observed.clear();
     }
@@ -63,6 +98,25 @@ final class ImportedSourcesTest {
 
         assertThat(observed).containsOnly("db2:6432");
         assertThat(sources).hasSize(4);
+    }
+
+    @Test
+    void decryptedValuesAppearChangeAndDisappearWithTheirFiles() {
+        install(Map.of("host", "cipher"), Map.of("port", 2), Map.of("host", "db2"));
+        install(Map.of("host", "cipher"), Map.of("port", 3), Map.of("host", "db3"));
+        install(Map.of("host", "db4"), Map.of("port", 4));
+
+        assertThat(observed.stream().distinct()).containsExactly("db1:5432/old", "db2:2", "db3:3", "db4:4");
+        assertThat(sources).hasSize(4);
+    }
+
+    @Test
+    void aCopyOfTheOldSourcesSeesNoCiphertext() {
+        MutablePropertySources child = new MutablePropertySources(sources);
+        install(Map.of("host", "cipher"), Map.of("port", 2), Map.of("host", "db2"));
+
+        assertThat(new PropertySourcesPropertyResolver(child).getProperty("host"))
+                .isEqualTo("db2");
     }
 
     @Test

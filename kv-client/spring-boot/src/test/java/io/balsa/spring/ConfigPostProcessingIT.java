@@ -1,0 +1,197 @@
+package io.balsa.spring;
+
+import static io.balsa.spring.ConfigFiles.details;
+import static io.balsa.spring.Instance.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.junit.BalsaCluster;
+import io.balsa.junit.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/** What post-processors, decryption and refreshes do to an import, where files on disk offer no comparison. */
+@BalsaCluster(nodes = 1)
+@Timeout(180)
+@Tag("slow")
+@Tag("each-version")
+class ConfigPostProcessingIT {
+    private final TestCluster cluster;
+    private final ConfigFiles files;
+    private final Warnings warnings = new Warnings();
+
+    @ImportAutoConfiguration(RefreshAutoConfiguration.class)
+    static class Refreshable {}
+
+    ConfigPostProcessingIT(TestCluster cluster) {
+        this.cluster = cluster;
+        files = new ConfigFiles(cluster);
+    }
+
+    @AfterEach
+    void resetPostProcessor() {
+        OwnPostProcessor.reset();
+    }
+
+    private Instance start(Encryption encryption, String... properties) {
+        List<Object> beans = new ArrayList<>(List.of(warnings, Refreshable.class));
+        beans.addAll(encryption.enable());
+        return files.start(
+                Stream.concat(Encryption.KEYS.stream(), Stream.of(properties)).toList(), beans.toArray());
+    }
+
+    private static void add(ConfigurableEnvironment environment, String name, Map<String, Object> values) {
+        environment.getPropertySources().addFirst(new MapPropertySource(name, values));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CIPHER, {cipher}abcd, false", "CIPHER, {cipher}abcd, true", "JASYPT, ENC(abcd), false"})
+    void aValueThatCannotBeDecryptedRejectsItsRevision(Encryption encryption, String broken, boolean bootstrap)
+            throws Exception {
+        String token = "token: '" + encryption.encrypt("hunter3") + "'\n";
+        files.push("application.yml", "host: db1\npassword: '" + encryption.encrypt("hunter2") + "'");
+        try (Instance instance = start(encryption, "spring.cloud.bootstrap.enabled=" + bootstrap)) {
+            files.push("application.yml", token + "host: db2\npassword: '" + broken + "'");
+            eventually(() -> details(instance).contains("problems"));
+            assertThat(instance.resolve("${host} ${password} ${token:none}")).isEqualTo("db1 hunter2 none");
+            assertThat(List.of(details(instance), warnings.messages.toString()))
+                    .allSatisfy(text -> assertThat(text)
+                            .contains("decrypting property 'password'")
+                            .doesNotContain("hunter"));
+            instance.context.getBean(ContextRefresher.class).refresh();
+            assertThat(instance.resolve("${host} ${password}")).isEqualTo("db1 hunter2");
+
+            files.push("application.yml", "host: db2\npassword: plain");
+            assertThat(files.nextEvent().names()).containsExactly("host", "password");
+            assertThat(instance.resolve("${host} ${password}")).isEqualTo("db2 plain");
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
+    void aValueThatCannotBeDecryptedFailsTheStartup() {
+        files.push("application.yml", "password: '{cipher}abcd'");
+        assertThatThrownBy(() -> start(Encryption.CIPHER)).hasMessageContaining("Cannot decrypt: key=password");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CIPHER", "JASYPT", "OWN_WRAPPER"})
+    void aChildEnvironmentFollowsEncryptedValues(Encryption encryption) throws Exception {
+        files.push("application.yml", "password: '" + encryption.encrypt("first") + "'");
+        try (Instance instance = start(encryption)) {
+            StandardEnvironment child = new StandardEnvironment();
+            child.merge(instance.context.getEnvironment());
+            for (String password : List.of("second", "third")) {
+                files.push("application.yml", "password: '" + encryption.encrypt(password) + "'");
+                files.nextEvent();
+                assertThat(child.getProperty("password")).isEqualTo(password);
+            }
+        }
+    }
+
+    @Test
+    void theClientsOwnSettingsMayBeEncrypted() {
+        files.push("application.yml", "host: db1");
+        String endpoints = "balsa.endpoints=" + Encryption.CIPHER.encrypt(cluster.url("n1"));
+        try (Instance instance = start(Encryption.CIPHER, endpoints)) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+        }
+    }
+
+    @Test
+    void aPushChangesOnlyTheDerivedValuesThatDependOnIt() throws Exception {
+        files.push("application-added.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            environment.addActiveProfile("added");
+            String url = "jdbc:" + environment.getRequiredProperty("host");
+            add(environment, "own", Map.of("id", UUID.randomUUID().toString(), "url", url));
+        };
+        try (Instance instance = files.start()) {
+            String id = instance.resolve("${id}");
+            files.push("application-added.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:db2 " + id);
+
+            files.push("application-added.yml", "port: 5432");
+            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
+            assertThat(instance.resolve("${url} ${host}")).isEqualTo("jdbc:db2 db2");
+        }
+    }
+
+    @Test
+    void aPostProcessorThatActsOnlyOnceKeepsItsValues() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isDone = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> {
+            if (!isDone.getAndSet(true)) {
+                add(environment, "own", Map.of("region", "north"));
+            }
+        };
+        try (Instance instance = files.start()) {
+            files.push("application.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host} ${region}")).isEqualTo("db2 north");
+        }
+    }
+
+    @Test
+    void aCopyThatCannotBeRepeatedRejectsTheChange() {
+        files.push("application.yml", "host: db1");
+        try (Instance instance = files.start()) {
+            Encryption.replaceFiles(Encryption::copy).accept(instance.context.getEnvironment());
+            files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("restart it to apply the change"));
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application", "bootstrap", "properties"})
+    void aRefreshDoesNotFreezeTheImport(String declaredIn, @TempDir Path directory) throws Exception {
+        files.push(Map.of("application.yml", "host: db0", "bootstrap.yml", "port: 0"));
+        String declaration = "spring.config.import=balsa:" + files.prefix;
+        Files.writeString(directory.resolve(declaredIn + ".properties"), declaration);
+        List<String> properties = new ArrayList<>(Encryption.KEYS);
+        properties.addAll(List.of(
+                "balsa.endpoints=" + cluster.url("n1"),
+                "spring.cloud.bootstrap.enabled=true",
+                "spring.cloud.bootstrap.location=optional:file:" + directory + "/",
+                "spring.config.location=file:" + directory + "/",
+                declaredIn.equals("properties") ? declaration : "unused="));
+        try (Instance instance = new Instance(properties, files, Refreshable.class)) {
+            for (int round = 1; round <= 3; round++) {
+                long revision = files.push(Map.of(
+                        "application.yml", "host: '" + Encryption.CIPHER.encrypt("db" + round) + "'",
+                        "bootstrap.yml", "port: '" + Encryption.CIPHER.encrypt("" + round) + "'"));
+                boolean hasPort = !declaredIn.equals("application");
+                assertThat(files.nextEvent())
+                        .isEqualTo(new ConfigChangedEvent(revision, hasPort ? Set.of("host", "port") : Set.of("host")));
+                String expected = "db" + round + ":" + (hasPort ? round : "none");
+                assertThat(instance.resolve("${host}:${port:none}")).isEqualTo(expected);
+                instance.context.getBean(ContextRefresher.class).refresh();
+                assertThat(instance.resolve("${host}:${port:none}")).isEqualTo(expected);
+            }
+        }
+    }
+}
