@@ -102,11 +102,24 @@ class ConfigPostProcessingIT {
         try (Instance instance = start(encryption)) {
             StandardEnvironment child = new StandardEnvironment();
             child.merge(instance.context.getEnvironment());
+            // This adapter of the parent's current sources would hide those that the child has copied.
+            child.getPropertySources().remove("configurationProperties");
             for (String password : List.of("second", "third")) {
                 files.push("application.yml", "password: '" + encryption.encrypt(password) + "'");
                 files.nextEvent();
                 assertThat(child.getProperty("password")).isEqualTo(password);
             }
+        }
+    }
+
+    @Test
+    void jasyptCanDecryptItsFirstValueAfterAChange() throws Exception {
+        String password = "password: '" + Encryption.JASYPT.encrypt("hunter2") + "'\n";
+        files.push("application.yml", password + "host: db1");
+        try (Instance instance = start(Encryption.JASYPT)) {
+            files.push("application.yml", password + "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${password}")).isEqualTo("hunter2");
         }
     }
 

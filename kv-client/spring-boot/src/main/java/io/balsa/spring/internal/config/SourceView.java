@@ -119,6 +119,12 @@ final class SourceView extends AbstractMap<String, Object> {
         return content.get().owner(String.valueOf(key)) != null;
     }
 
+    /** Reads no value: Spring Boot calls this for each new binder, also for the one that sets up jasypt's decryption. */
+    @Override
+    public int size() {
+        return keySet().size();
+    }
+
     @Override
     public Set<String> keySet() {
         return content.get().names();
