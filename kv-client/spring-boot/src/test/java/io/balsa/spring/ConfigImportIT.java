@@ -12,6 +12,7 @@ import io.balsa.client.Txn;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.ServerSocketChannel;
@@ -185,7 +186,8 @@ class ConfigImportIT {
     @Test
     void aDisabledImportContactsNoServer() throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open()) {
-            server.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            server.configureBlocking(false);
             try (Instance instance = files.start(
                     "balsa.config.enabled=false",
                     "balsa.endpoints=http://127.0.0.1:" + server.socket().getLocalPort())) {
