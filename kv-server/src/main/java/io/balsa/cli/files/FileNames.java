@@ -64,20 +64,25 @@ public final class FileNames {
     }
 
     /**
-     * Returns the name of a regular file below {@code root}.
+     * Returns the name of a file or directory below {@code root}.
      *
      * @throws IOException if the name is not valid UTF-8
      */
     public static String of(Path root, Path file) throws IOException {
+        String name = lenient(root, file);
+        if (!toPath(name).equals(root.relativize(file))) {
+            throw new IOException("the name of '" + name + "' is not valid UTF-8");
+        }
+        return name;
+    }
+
+    /** Like {@link #of}, but replaces the bytes that are not valid UTF-8. */
+    public static String lenient(Path root, Path file) {
         Path relative = root.relativize(file);
         if (isIndependentOfLocale(relative.toString())) {
             return relative.toString().replace(File.separatorChar, '/');
         }
-        String name = file.toUri().getPath().substring(root.toUri().getPath().length());
-        if (!toPath(name).equals(relative)) {
-            throw new IOException("the name of '" + name + "' is not valid UTF-8");
-        }
-        return name;
+        return file.toUri().getPath().substring(root.toUri().getPath().length()).replaceFirst("/\\z", "");
     }
 
     private static boolean isIndependentOfLocale(String name) {

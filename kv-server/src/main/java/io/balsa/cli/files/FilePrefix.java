@@ -1,5 +1,6 @@
 package io.balsa.cli.files;
 
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.Values;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -41,6 +42,13 @@ public record FilePrefix(String text) {
         return Key.of(text + name);
     }
 
+    /** Returns false for a marker, and for a folder key as in Consul: an empty value whose key ends with a slash. */
+    public static boolean isFile(KeyValue entry) {
+        String key = entry.key().text();
+        boolean isFolder = key != null && key.endsWith("/") && !entry.value().hasRemaining();
+        return !isFolder && !Markers.isMarker(entry.key());
+    }
+
     public SizeLimit newLimit() {
         return new SizeLimit("the prefix '" + text + "'");
     }
@@ -58,20 +66,23 @@ public record FilePrefix(String text) {
                 .iterator();
         while (listing.hasNext()) {
             KeyValue next = listing.next();
-            limit.add(next.value().remaining());
+            limit.add(next);
             entries.add(next);
         }
         return entries;
     }
 
     /**
-     * Returns entries of this prefix by their file names.
+     * Returns entries of this prefix by their file names, without markers and folder keys.
      *
      * @throws IOException if a key cannot be a file
      */
     public SortedMap<String, KeyValue> byName(Collection<KeyValue> entries) throws IOException {
         SortedMap<String, KeyValue> files = new TreeMap<>();
         for (KeyValue file : entries) {
+            if (!isFile(file)) {
+                continue;
+            }
             String key = file.key().text();
             if (key == null) {
                 throw notAFile(file.key(), "it is not valid UTF-8");

@@ -8,12 +8,16 @@ import java.util.Collection;
 public final class SizeLimit {
     private static final int FILES_MAX = 10_000;
     private static final int BYTES_MAX = 32 << 20;
+    /** Markers and folder keys, of which a tree can need several for each file. */
+    private static final int OTHER_KEYS_MAX = 10 * FILES_MAX;
 
     public static final String TEXT = FILES_MAX + " files and " + (BYTES_MAX >> 20) + " MiB";
 
     private final String subject;
     private int files;
     private long bytes;
+    private int otherKeys;
+    private long otherBytes;
 
     public SizeLimit(String subject) {
         this.subject = subject;
@@ -23,14 +27,28 @@ public final class SizeLimit {
     public void add(int size) throws IOException {
         files++;
         bytes += size;
-        if (files > FILES_MAX || bytes > BYTES_MAX) {
-            throw new IOException(subject + " is too large: the limit is " + TEXT);
+        requireWithin();
+    }
+
+    public void add(KeyValue entry) throws IOException {
+        if (FilePrefix.isFile(entry)) {
+            add(entry.value().remaining());
+        } else {
+            otherKeys++;
+            otherBytes += entry.value().remaining();
+            requireWithin();
         }
     }
 
     public void addAll(Collection<KeyValue> entries) throws IOException {
-        for (KeyValue file : entries) {
-            add(file.value().remaining());
+        for (KeyValue entry : entries) {
+            add(entry);
+        }
+    }
+
+    private void requireWithin() throws IOException {
+        if (files > FILES_MAX || otherKeys > OTHER_KEYS_MAX || Math.max(bytes, otherBytes) > BYTES_MAX) {
+            throw new IOException(subject + " is too large: the limit is " + TEXT);
         }
     }
 }

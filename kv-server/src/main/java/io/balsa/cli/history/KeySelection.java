@@ -30,6 +30,12 @@ final class KeySelection {
         }
     }
 
+    /** Returns null for a single key. */
+    @Nullable
+    String prefix() {
+        return prefix;
+    }
+
     Differences compare(BalsaClient client, RevisionView first, RevisionView second) {
         return new Differences(entries(client, first), entries(client, second));
     }

@@ -5,6 +5,7 @@ import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;
 import io.balsa.cli.plan.LeaseCheck;
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.PlanOptions;
 import io.balsa.cli.plan.PlanSummary;
 import io.balsa.cli.plan.PlanWriter;
@@ -74,52 +75,85 @@ public final class RollbackCommand extends ClientCommand {
     @Option(names = "--atomic", description = "Change nothing if the rollback does not fit into one transaction.")
     private boolean atomic;
 
+    @Option(
+            names = "--files",
+            description = "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
+                    + " Spring applications wait for the last one.")
+    private boolean files;
+
     private long skipped;
 
     @Override
     protected int call(BalsaClient client) throws IOException {
         keys.validate();
+        String prefix = keys.prefix();
+        if (files && prefix == null) {
+            throw new IllegalArgumentException("--files requires --prefix");
+        }
         List<CallOption> options = fence.options();
         review.validate(Objects.requireNonNull(streams));
         RevisionView target = to.view(client, line().getErr());
+        RevisionView current = client.history().pin();
+        Markers markers = null;
+        FileRollback tree = prefix == null ? null : new FileRollback(client, prefix);
+        if (tree != null && (files || tree.hasHadMarker())) {
+            markers = tree.markers(current);
+            target = tree.complete(target, line().getErr());
+        }
         try (WritePlan plan = new WritePlan()) {
-            if (!prepare(client, target, plan)) {
+            if (!prepare(client, keys.compare(client, current, target), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
-            if (plan.writes() == 0) {
-                String unknown = keys.unknownKey(client);
-                if (unknown != null) {
-                    line().getErr()
-                            .println("balsa: no such key, now or since revision " + target.revision() + ": "
-                                    + ExitCodes.oneLine(unknown) + "; use --prefix for all keys that start with it");
-                    return ExitCodes.NOT_FOUND;
-                }
-                summarize("nothing to roll back" + skippedText(), plan, null);
-                return ExitCodes.OK;
+            PlanWriter writer = new PlanWriter(client, options, "rolled back", plan);
+            if (markers != null) {
+                writer.useMarkersIfNeeded(markers);
             }
-            String scope = Values.count(plan.writes(), "key") + " to revision " + target.revision();
-            if (plan.transactions() > 1 && !announceNotAtomic(plan)) {
-                return ExitCodes.NOT_APPLIED;
-            }
-            if (review.isDryRun()) {
-                summarize("would roll back " + scope + skippedText(), plan, null);
-                return ExitCodes.OK;
-            }
-            String question = "Roll back " + scope + (plan.transactions() == 1 ? " atomically?" : "?");
-            if (!review.confirm(question, streams, line().getErr())) {
-                line().getErr().println("balsa: cancelled; nothing was rolled back");
-                return ExitCodes.NOT_APPLIED;
-            }
-            return apply(plan, new PlanWriter(client, options, "rolled back"), scope);
+            return confirmAndApply(client, writer, target.revision());
         }
     }
 
+    private int confirmAndApply(BalsaClient client, PlanWriter writer, long revision) throws IOException {
+        long transactions = writer.transactions();
+        if (transactions == 0) {
+            String unknown = keys.unknownKey(client);
+            if (unknown != null) {
+                line().getErr()
+                        .println("balsa: no such key, now or since revision " + revision + ": "
+                                + ExitCodes.oneLine(unknown) + "; use --prefix for all keys that start with it");
+                return ExitCodes.NOT_FOUND;
+            }
+            summarize("nothing to roll back" + skippedText(), writer);
+            return ExitCodes.OK;
+        }
+        String scope = Values.count(writer.writes(), "key") + " to revision " + revision;
+        if (transactions > 1 && !announceNotAtomic(transactions, writer.usesMarkers())) {
+            return ExitCodes.NOT_APPLIED;
+        }
+        if (review.isDryRun()) {
+            summarize("would roll back " + scope + skippedText(), writer);
+            return ExitCodes.OK;
+        }
+        String question = "Roll back " + scope + (transactions == 1 ? " atomically?" : "?");
+        if (!review.confirm(question, Objects.requireNonNull(streams), line().getErr())) {
+            line().getErr().println("balsa: cancelled; nothing was rolled back");
+            return ExitCodes.NOT_APPLIED;
+        }
+        return apply(writer, scope);
+    }
+
     /** Prints the changes and adds them to the plan. Returns false if one of them cannot be written. */
-    private boolean prepare(BalsaClient client, RevisionView target, WritePlan plan) throws IOException {
+    private boolean prepare(BalsaClient client, Differences differences, boolean holdsFiles, WritePlan plan)
+            throws IOException {
         DifferencePrinter printer = review.printer(line().getOut(), json());
         LeaseCheck leases = new LeaseCheck(client);
-        Differences differences = keys.compare(client, client.history().pin(), target);
         for (Difference next = differences.next(); next != null; next = differences.next()) {
+            if (keys.prefix() != null && Markers.isMarker(next.key())) {
+                if (holdsFiles) {
+                    continue;
+                }
+                throw new IOException("a push or rollback of files under this prefix is incomplete, now or at the"
+                        + " target revision; add --files; nothing was rolled back");
+            }
             KeyValue restored = next.after();
             Optional<String> obstacle = leases.obstacle(restored == null ? 0 : restored.lease());
             if (obstacle.isPresent()) {
@@ -142,32 +176,33 @@ public final class RollbackCommand extends ClientCommand {
     }
 
     /** Warns that the rollback needs several transactions. Returns false if the user required an atomic rollback. */
-    private boolean announceNotAtomic(WritePlan plan) {
+    private boolean announceNotAtomic(long transactions, boolean usesMarkers) {
+        String effect = "; other clients can see the intermediate states"
+                + (usesMarkers
+                        ? ", but 'balsa pull' and Spring applications wait for the last one"
+                        : "; if the keys are pushed files, use --files");
         line().getErr()
-                .println("balsa: this rollback is not atomic: it needs " + plan.transactions()
+                .println("balsa: this rollback is not atomic: it needs " + transactions
                         + " transactions, because one is limited to " + ATOMIC_LIMIT
-                        + (atomic ? "; nothing was rolled back" : "; other clients can see the intermediate states"));
+                        + (atomic ? "; nothing was rolled back" : effect));
         return !atomic;
     }
 
-    private int apply(WritePlan plan, PlanWriter writer, String scope) throws IOException {
+    private int apply(PlanWriter writer, String scope) throws IOException {
         try {
-            writer.apply(plan);
+            writer.apply();
         } catch (BalsaException failure) {
-            if (writer.applied() == 0) {
+            if (!writer.hasWritten()) {
                 throw failure;
             }
             line().getErr()
                     .println("balsa: the rollback is incomplete: " + ExitCodes.oneLine(failure.getMessage()) + "; "
                             + (failure instanceof UnknownOutcomeException ? "at least " : "") + "the first "
-                            + writer.applied() + " of " + plan.writes() + " keys were rolled back; run the command"
+                            + writer.applied() + " of " + writer.writes() + " keys were rolled back; run the command"
                             + " again to review the rest, or undo it with --to " + writer.undoRevision());
             return ExitCodes.of(failure);
         }
-        summarize(
-                "rolled back " + scope + skippedText() + "; undo this with --to " + writer.undoRevision(),
-                plan,
-                writer);
+        summarize("rolled back " + scope + skippedText() + "; undo this with --to " + writer.undoRevision(), writer);
         return ExitCodes.OK;
     }
 
@@ -175,8 +210,7 @@ public final class RollbackCommand extends ClientCommand {
         return skipped == 0 ? "" : " (" + skipped + " skipped)";
     }
 
-    /** Prints the summary of the rollback. {@code writer} is null if nothing was written. */
-    private void summarize(String text, WritePlan plan, @Nullable PlanWriter writer) throws IOException {
-        print(text, new PlanSummary(plan, skipped, writer));
+    private void summarize(String text, PlanWriter writer) throws IOException {
+        print(text, new PlanSummary(writer, skipped));
     }
 }

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints differences, as a line diff of the values or as JSON. */
 public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
+    public DifferencePrinter withoutValues() {
+        return new DifferencePrinter(out, json, true);
+    }
+
     public void print(Difference difference) throws IOException {
         if (json) {
             Json.line(out, fields -> write(fields, difference.type(), difference));

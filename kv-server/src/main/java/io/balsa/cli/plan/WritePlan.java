@@ -11,21 +11,19 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * The writes of a rollback or push, divided into transactions. They are kept in a temporary file, for three reasons: memory use
+ * The writes of a rollback or push. They are kept in a temporary file, for three reasons: memory use
  * is constant, exactly what the user confirmed is applied, and a rollback can finish even if its own writes push the
- * target revision out of the history. Add all writes first, then read the transactions.
+ * target revision out of the history. Add all writes first, then read them.
  */
 public final class WritePlan implements AutoCloseable {
     /** The servers' {@code txnEntries} limit. */
     public static final int KEYS_MAX = 128;
 
     /**
-     * The limit on the bytes that one transaction writes. Even as base64 and with keys of {@link #UNCOUNTED_KEY_BYTES}, the request stays
+     * The limit on the bytes that one transaction writes. Even as base64 and with keys of 480 bytes, the request stays
      * within the servers' {@code requestBytes} limit.
      */
     public static final int WRITTEN_BYTES_MAX = 1 << 20;
@@ -36,36 +34,13 @@ public final class WritePlan implements AutoCloseable {
      */
     public static final int REPLACED_BYTES_MAX = 8 << 20;
 
-    private static final int UNCOUNTED_KEY_BYTES = 480;
     private static final int DELETE = -1;
-
-    /**
-     * The extra request bytes for each byte of a key that JSON must escape. An escape adds up to 5 bytes, and each key
-     * appears twice in the request.
-     */
-    private static final int ESCAPE_BYTES = 10;
 
     private final FileChannel file;
     private final DataOutputStream out;
-    private @Nullable DataInputStream in;
+    private final Batches batches = new Batches(KEYS_MAX, batch -> {});
 
     private long writes;
-    private long transactions;
-
-    // The size of the last transaction.
-    private int keys;
-    private long writtenBytes;
-    private long replacedBytes;
-
-    /**
-     * One conditional write.
-     *
-     * @param expectedRevision the key's {@code modRevision} when the plan was made, or 0 if it did not exist
-     * @param value null to delete the key
-     * @param lease 0 for none
-     */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared or shared.
-    record Write(Key key, long expectedRevision, byte @Nullable [] value, long lease) {}
 
     /**
      * Creates the plan's temporary file, which only its owner can read. On Unix it is unlinked immediately, so no crash
@@ -84,8 +59,9 @@ public final class WritePlan implements AutoCloseable {
         return writes;
     }
 
+    /** Returns the number of transactions that the writes need without {@link Markers}. */
     public long transactions() {
-        return transactions;
+        return batches.count();
     }
 
     /**
@@ -94,64 +70,41 @@ public final class WritePlan implements AutoCloseable {
     public void add(Difference difference) throws IOException {
         KeyValue current = difference.before();
         KeyValue target = difference.after();
-        byte[] key = difference.key().bytes();
-        long written = size(target) + escapeBytes(key) + 2L * Math.max(0, key.length - UNCOUNTED_KEY_BYTES);
-        boolean fits = keys > 0
-                && keys < KEYS_MAX
-                && writtenBytes + written <= WRITTEN_BYTES_MAX
-                && replacedBytes + size(current) <= REPLACED_BYTES_MAX;
-        if (!fits) {
-            transactions++;
-            keys = 0;
-            writtenBytes = 0;
-            replacedBytes = 0;
-        }
-        if (writes > 0) {
-            out.writeBoolean(fits);
-        }
+        byte[] value = target == null ? null : target.valueBytes();
+        Write write = new Write(
+                difference.key(),
+                current == null ? 0 : current.modRevision(),
+                current == null ? 0 : current.value().remaining(),
+                value,
+                target == null ? 0 : target.lease());
+        batches.accept(write);
         writes++;
-        keys++;
-        writtenBytes += written;
-        replacedBytes += size(current);
 
+        byte[] key = write.key().bytes();
         out.writeInt(key.length);
         out.write(key);
-        out.writeLong(current == null ? 0 : current.modRevision());
-        out.writeLong(target == null ? 0 : target.lease());
-        out.writeInt(target == null ? DELETE : size(target));
-        if (target != null) {
-            out.write(target.valueBytes());
+        out.writeLong(write.expectedRevision());
+        out.writeInt(write.replacedBytes());
+        out.writeLong(write.lease());
+        out.writeInt(value == null ? DELETE : value.length);
+        if (value != null) {
+            out.write(value);
         }
     }
 
-    /** Returns the writes of the next transaction. Call it {@link #transactions} times. */
-    List<Write> nextTransaction() throws IOException {
-        if (in == null) {
-            out.writeBoolean(false);
-            out.flush();
-            in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
-        }
-        List<Write> transaction = new ArrayList<>();
-        do {
+    /** Reads the writes in the order in which they were added. */
+    void forEach(Consumer<Write> action) throws IOException {
+        out.flush();
+        DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
+        for (long i = 0; i < writes; i++) {
             Key key = Key.of(in.readNBytes(in.readInt()));
             long expectedRevision = in.readLong();
+            int replacedBytes = in.readInt();
             long lease = in.readLong();
             int size = in.readInt();
-            transaction.add(new Write(key, expectedRevision, size == DELETE ? null : in.readNBytes(size), lease));
-        } while (in.readBoolean()); // Whether the next write belongs to the same transaction.
-        return transaction;
-    }
-
-    private static int size(@Nullable KeyValue entry) {
-        return entry == null ? 0 : entry.value().remaining();
-    }
-
-    private static long escapeBytes(byte[] key) {
-        long bytes = 0;
-        for (byte b : key) {
-            bytes += (b >= 0 && b < ' ') || b == '"' || b == '\\' ? ESCAPE_BYTES : 0;
+            action.accept(new Write(
+                    key, expectedRevision, replacedBytes, size == DELETE ? null : in.readNBytes(size), lease));
         }
-        return bytes;
     }
 
     @Override

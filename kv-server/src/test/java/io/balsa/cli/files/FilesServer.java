@@ -12,6 +12,8 @@ import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +99,7 @@ public final class FilesServer implements AutoCloseable {
         return client.commit(Txn.when().then(puts)).revision();
     }
 
-    /** Starts a command for the prefix {@code p}, unless the options name another. */
+    /** Starts a command for the prefix {@code p} and without a grace period, unless the options specify otherwise. */
     public Run start(String command, Path directory, String... options) {
         return start(InputStream.nullInputStream(), false, command, directory, options);
     }
@@ -110,9 +112,31 @@ public final class FilesServer implements AutoCloseable {
                 arguments.addAll(List.of(option, value));
             }
         });
+        if (command.equals("pull") && !arguments.contains("--grace")) {
+            arguments.addAll(List.of("--grace", "0s"));
+        }
         Run run = new Run(in, isTerminal, arguments.toArray(String[]::new));
         runs.add(run);
         return run;
+    }
+
+    /** Starts a command on a terminal, and agrees to its question after an action. */
+    public Run confirmAfter(Runnable action, String command, Path directory, String... options) throws IOException {
+        try (PipedOutputStream keyboard = new PipedOutputStream()) {
+            Run run = start(new PipedInputStream(keyboard), true, command, directory, options)
+                    .prints("[y/N]");
+            action.run();
+            keyboard.write("y\n".getBytes(UTF_8));
+            return run;
+        }
+    }
+
+    public Run rollBack(String prefix, long revision, String... options) {
+        List<String> arguments = new ArrayList<>(
+                List.of("rollback", "--prefix", prefix, "--to=" + revision, "--yes", "--keys-only", "--timeout=1m"));
+        arguments.add("--endpoints=" + node.url);
+        arguments.addAll(List.of(options));
+        return new Run(InputStream.nullInputStream(), false, arguments.toArray(String[]::new));
     }
 
     /** Stops the commands, and deletes the keys and locks. */

@@ -21,9 +21,10 @@ final class WritePlanTest {
                 plan.add(new Difference(Key.of(key), entry(key, replacedBytes), entry(key, writtenBytes)));
             }
             List<Integer> sizes = new ArrayList<>();
-            while (sizes.size() < plan.transactions()) {
-                sizes.add(plan.nextTransaction().size());
-            }
+            Batches batches = new Batches(WritePlan.KEYS_MAX, batch -> sizes.add(batch.size()));
+            plan.forEach(batches);
+            batches.flush();
+            assertThat(plan.transactions()).isEqualTo(sizes.size());
             return sizes;
         }
     }

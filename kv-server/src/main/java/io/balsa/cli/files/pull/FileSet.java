@@ -2,20 +2,39 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.cli.plan.Values;
 import io.balsa.client.KeyValue;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a prefix at one revision, by file name. */
-record FileSet(long revision, SortedMap<String, KeyValue> files) {
+/**
+ * The files of a prefix, by name.
+ *
+ * @param revision that of the last change under the prefix, which is the one that {@code push} printed
+ */
+record FileSet(String prefix, long revision, SortedMap<String, KeyValue> files) {
     private static final int ID_BYTES = 8;
 
-    /** Returns whether both sets result from the same writes. The revision also advances with unrelated keys. */
+    /** Returns whether both sets result from the same writes. */
     boolean isSameAs(@Nullable FileSet other) {
         return other != null && files.equals(other.files);
+    }
+
+    SortedMap<String, ByteBuffer> contents() {
+        SortedMap<String, ByteBuffer> contents = new TreeMap<>();
+        files.forEach((name, file) -> contents.put(name, file.value()));
+        return contents;
+    }
+
+    /** Returns the advice for a bad change. */
+    String remedies() {
+        return "push a fix, or roll back with 'balsa rollback --files --prefix " + Values.escaped(prefix) + " --to "
+                + (revision - 1) + "'";
     }
 
     /** Returns an ID of these writes, on which all hosts and releases must agree. */

@@ -2,7 +2,6 @@ package io.balsa.cli.files.pull;
 
 import io.balsa.cli.supervisor.CheckCommand;
 import io.balsa.cli.support.ClientOptions;
-import io.balsa.cli.support.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +14,9 @@ final class Hooks {
     @Option(
             names = "--check",
             paramLabel = "CMD",
-            description = "Shell command that must succeed before a switch. The new files are in $BALSA_DIR.")
+            description = "Shell command that must succeed before a switch. A temporary copy of the new files is in"
+                    + " $BALSA_DIR. It runs once more after the switch. If it fails then, or the reload does, and it"
+                    + " keeps failing on the installed files, it does not block the next change.")
     private @Nullable String check;
 
     @Option(
@@ -60,35 +61,39 @@ final class Hooks {
         return isRunning;
     }
 
-    void check(Path directory, long revision) throws PullException, InterruptedException {
-        try {
-            run(check, checkTimeout, directory, revision);
-        } catch (IOException failure) {
-            throw new PullException(
-                    ExitCodes.CONDITION_FAILED,
-                    "the check of revision " + revision + " failed: " + failure.getMessage() + "; no file was changed");
-        }
+    @Nullable
+    String checkCommand() {
+        return check;
     }
 
-    void reload(Path directory, long revision) throws PullException, InterruptedException {
-        try {
-            run(reload, reloadTimeout, directory, revision);
-        } catch (IOException failure) {
-            throw new PullException(
-                    ExitCodes.RELOAD_FAILED,
-                    "the reload of revision " + revision + " failed: " + failure.getMessage()
-                            + "; its files stay until you push a fix or roll back");
-        }
+    /** Returns why the check has failed, or null if it has passed. */
+    @Nullable
+    String check(Path directory, long revision) throws InterruptedException {
+        return run(check, checkTimeout, directory, revision);
     }
 
-    private void run(@Nullable String text, Duration limit, Path directory, long revision)
-            throws IOException, InterruptedException {
+    /** Returns why the reload has failed, or null if it has succeeded. */
+    @Nullable
+    String reload(Path directory, long revision) throws InterruptedException {
+        return run(reload, reloadTimeout, directory, revision);
+    }
+
+    /** Returns whether a failure means that SIGHUP, SIGINT or SIGTERM has ended the command. */
+    static boolean wasSignalled(String failure) {
+        return failure.matches("it was killed|exit code (129|130|143)");
+    }
+
+    private @Nullable String run(@Nullable String text, Duration limit, Path directory, long revision)
+            throws InterruptedException {
         if (text == null) {
-            return;
+            return null;
         }
         isRunning = true;
         try (CheckCommand command = CheckCommand.showingOutput(text)) {
             command.run(Map.of("BALSA_DIR", directory.toString(), "BALSA_REVISION", Long.toString(revision)), limit);
+            return null;
+        } catch (IOException failure) {
+            return String.valueOf(failure.getMessage());
         } finally {
             isRunning = false;
         }

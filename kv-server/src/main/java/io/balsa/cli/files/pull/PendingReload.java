@@ -28,7 +28,7 @@ record PendingReload(Path directory) {
         String token = token();
         if (token == null) {
             token = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
-            DurableFiles.writeAtomically(directory, NAME, token);
+            PrivateFiles.writeAtomically(directory, NAME, token);
         }
         return token;
     }

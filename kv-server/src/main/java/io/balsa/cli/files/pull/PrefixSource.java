@@ -1,6 +1,7 @@
 package io.balsa.cli.files.pull;
 
 import io.balsa.cli.files.FilePrefix;
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
@@ -11,6 +12,7 @@ import io.balsa.client.WatchListener;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +37,9 @@ final class PrefixSource {
      * Returns the newest known files. There are none only if their deletion was observed, because an empty prefix can
      * also mean a new cluster or a typo.
      */
-    FileSet latest() throws IOException {
-        CachedPrefix cache = open().cache;
+    FileSet latest() throws IOException, InterruptedException {
+        Subscription current = open();
+        CachedPrefix cache = current.cache;
         long revision;
         Collection<KeyValue> entries;
         boolean wasEmptied;
@@ -48,12 +51,20 @@ final class PrefixSource {
         if (revision < 0) {
             throw new IOException("the cluster was replaced, and its keys are still being read");
         }
-        if (entries.isEmpty() && !wasEmptied) {
+        for (KeyValue entry : entries) {
+            if (Markers.isMarker(entry.key())) {
+                throw new PullException(
+                        ExitCodes.CONDITION_FAILED,
+                        Markers.describe(entry) + "; no file was changed; if it was interrupted, repeat it");
+            }
+        }
+        prefix.newLimit().addAll(entries);
+        FileSet files = current.identify(prefix.byName(entries), entries, revision);
+        if (files.files().isEmpty() && !wasEmptied && !current.sawLastFileDeleted) {
             throw new PullException(
                     ExitCodes.NOT_FOUND, "there are no keys under '" + prefix.text() + "'; no file was changed");
         }
-        prefix.newLimit().addAll(entries);
-        return new FileSet(revision, prefix.byName(entries));
+        return files;
     }
 
     /** Ensures that {@link #latest} includes all completed writes, even if the watch lags. */
@@ -82,8 +93,37 @@ final class PrefixSource {
         final CachedPrefix cache;
         volatile boolean isStopped;
 
+        // Only the puller's thread uses these.
+        @Nullable
+        FileSet known;
+        /** The cache's revision when it last had the {@link #known} files. */
+        long knownAt;
+        /** Complements the cache's own test, for a prefix in which folder keys remain. */
+        boolean sawLastFileDeleted;
+
         Subscription(CachedPrefix cache) {
             this.cache = cache;
+        }
+
+        /** Finds the revision that has produced the files that the cache has at {@code revision}. */
+        FileSet identify(SortedMap<String, KeyValue> files, Collection<KeyValue> entries, long revision)
+                throws InterruptedException {
+            FileSet previous = revision < knownAt ? null : known;
+            FileSet result = previous;
+            if (result == null || !result.files().equals(files)) {
+                long lastPut =
+                        entries.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
+                long start = Math.max(lastPut, previous == null ? 0 : knownAt);
+                boolean isPointless = previous == null && files.isEmpty();
+                long deletion = isPointless ? 0 : LastChange.between(client, prefix.text(), start, revision);
+                // If nothing was put since the previous files, they differ by a deletion, even one that is forgotten.
+                long estimate = start > lastPut || files.isEmpty() ? revision : lastPut;
+                result = new FileSet(prefix.text(), deletion == 0 ? estimate : deletion, files);
+                sawLastFileDeleted = files.isEmpty() && !entries.isEmpty() && deletion != 0;
+            }
+            known = result;
+            knownAt = revision;
+            return result;
         }
 
         @Override

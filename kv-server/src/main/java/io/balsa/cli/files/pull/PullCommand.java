@@ -9,6 +9,7 @@ import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
 import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.cli.support.Json;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
@@ -51,7 +53,8 @@ import picocli.CommandLine.Spec;
             "  balsa pull /etc/app --prefix config/app",
             "  balsa pull /etc/app --prefix config/app --watch --lock app --reload ./reload",
             "",
-            "Exit codes: 1 no keys, 3 the check failed or the change is held back, 4 another failure, 7 the reload failed."
+            "Exit codes: 1 no keys, 3 the check failed, the lock timed out, or the change is held back or incomplete,"
+                    + " 4 another failure, 7 the reload failed."
         })
 public final class PullCommand implements Callable<Integer> {
     private static final long RETRY_SECONDS_MAX = 30;
@@ -80,6 +83,22 @@ public final class PullCommand implements Callable<Integer> {
                     + " hosts. A host without files does not wait.")
     private @Nullable String lock;
 
+    @Option(
+            names = "--lock-timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Time after which the wait for the lock counts as a failure. Default: no limit")
+    private @Nullable Duration lockTimeout;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Time for which a replaced version stays readable. A program that walks DIR sees both versions"
+                            + " meanwhile, and the reload waits. Default: 1s")
+    private Duration grace = Duration.ofSeconds(1);
+
     @Mixin
     private final Hooks hooks = new Hooks();
 
@@ -101,9 +120,9 @@ public final class PullCommand implements Callable<Integer> {
                 OverwriteExit overwriteExit = new OverwriteExit()) {
             overwriteExit.start(new ProgramFiles(), messages, hooks::isRunning);
             try (BalsaClient client = builder.build();
-                    TargetDirectory target = TargetDirectory.open(path);
+                    TargetDirectory target = TargetDirectory.open(path, grace);
                     Puller puller = puller(client, target, messages)) {
-                return run(puller, messages);
+                return run(puller, target, messages);
             } catch (IOException failure) {
                 messages.print(FileErrors.describe(failure));
                 return failure instanceof PullException known ? known.exitCode : ExitCodes.NOT_APPLIED;
@@ -122,6 +141,12 @@ public final class PullCommand implements Callable<Integer> {
         if (lock != null && (lock.isEmpty() || lock.getBytes(UTF_8).length > RolloutLock.NAME_BYTES_MAX)) {
             throw new IllegalArgumentException("--lock needs a name of 1 to " + RolloutLock.NAME_BYTES_MAX + " bytes");
         }
+        if (lockTimeout != null && (lock == null || lockTimeout.compareTo(RolloutLock.YEAR) > 0)) {
+            throw new IllegalArgumentException("--lock-timeout requires --lock, and must not exceed 365d");
+        }
+        if (grace.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException("--grace must not exceed 1h");
+        }
         hooks.validate();
     }
 
@@ -130,8 +155,14 @@ public final class PullCommand implements Callable<Integer> {
                 new PrefixSource(client, Objects.requireNonNull(prefix), events::release, messages::print);
         RolloutLock rollout = lock == null
                 ? null
-                : new RolloutLock(client, lock, hostName() + ":" + target.root(), events::release, messages::print);
-        return new Puller(source, target, hooks, rollout);
+                : new RolloutLock(
+                        client,
+                        lock,
+                        hostName() + ":" + target.root(),
+                        Objects.requireNonNullElse(lockTimeout, RolloutLock.YEAR),
+                        events::release,
+                        messages::print);
+        return new Puller(source, target, hooks, rollout, messages::print);
     }
 
     private static String hostName() {
@@ -143,13 +174,23 @@ public final class PullCommand implements Callable<Integer> {
     }
 
     /** Takes a step after each event. A signal lets the current step finish, so that it interrupts no reload. */
-    private int run(Puller puller, Messages messages) throws IOException, InterruptedException {
-        Interruption interruption = Interruption.listen(events::release);
+    private int run(Puller puller, TargetDirectory target, Messages messages) throws IOException, InterruptedException {
+        Interruption interruption = Interruption.listen(() -> {
+            puller.stop();
+            events.release();
+        });
         boolean isUpToDate = false;
         long retrySeconds = 1;
+        String reported = null;
         while (!interruption.isInterrupted()) {
+            if (target.isLost()) {
+                // A new directory would lack the owner and mode that the service needs, and would not wait for the
+                // lock.
+                throw new IOException(target.root() + " was deleted or replaced; start the pull again");
+            }
             try {
                 Puller.Result result = puller.step();
+                boolean hasEvent = awaitGrace(target);
                 if (result != null) {
                     if (result.changed() || !isUpToDate) {
                         print(result);
@@ -160,19 +201,48 @@ public final class PullCommand implements Callable<Integer> {
                     retrySeconds = 1;
                 }
                 isUpToDate = result != null;
-                events.acquire();
+                reported = null;
+                var unused = hasEvent || awaitEvent(target, Long.MAX_VALUE);
             } catch (IOException | BalsaException failure) {
                 if (!watch) {
                     throw failure;
                 }
-                messages.print(FileErrors.describe(failure));
+                String message = FileErrors.describe(failure);
+                if (!message.equals(reported)) {
+                    messages.print(message);
+                }
                 isUpToDate = false;
-                var unused = events.tryAcquire(retrySeconds, TimeUnit.SECONDS);
+                // Each transaction of a large push is an event, and would repeat the message.
+                reported = awaitEvent(target, retrySeconds) ? message : null;
                 retrySeconds = Math.min(2 * retrySeconds, RETRY_SECONDS_MAX);
             }
             events.drainPermits();
         }
         return interruption.exitCode(ExitCodes.OK);
+    }
+
+    /** Deletes the replaced versions when they are due. Returns true early if a watch has an event to handle. */
+    private boolean awaitGrace(TargetDirectory target) throws IOException, InterruptedException {
+        for (long nanos = target.graceNanos(); nanos >= 0; nanos = target.graceNanos()) {
+            boolean hasEvent = events.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+            if (target.graceNanos() == 0) {
+                target.cleanUp();
+            }
+            if (hasEvent && watch) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true after an event, and false after the time or the loss of the directory. */
+    private boolean awaitEvent(TargetDirectory target, long seconds) throws InterruptedException {
+        for (long waited = 0; waited < seconds && !target.isLost(); waited++) {
+            if (events.tryAcquire(1, TimeUnit.SECONDS)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void print(Puller.Result result) throws IOException {

@@ -1,8 +1,13 @@
 package io.balsa.cli.files.pull;
 
+import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a directory to the latest files. Each step starts from the current state, so it can follow any failure. */
@@ -10,16 +15,24 @@ final class Puller implements AutoCloseable {
     /** The files that are now in use, and whether that took a switch or a reload. */
     record Result(FileSet files, boolean changed) {}
 
-    /** Files that have passed the check. */
-    private record Staged(FileSet files, StoredVersion version) {}
+    /** When all processes of a service are stopped, the reload can die before this process has handled its own signal. */
+    private static final long SIGNAL_DELAY_MILLIS = 2_000;
+
+    /** The same for a reload that handles the signal, or notices that the service has stopped. */
+    private static final long EXIT_DELAY_MILLIS = 200;
 
     private final PrefixSource source;
     private final TargetDirectory directory;
     private final Hooks hooks;
     private final @Nullable RolloutLock lock;
     private final PendingReload pending;
+    private final Checker checker;
+    private final CountDownLatch stopping = new CountDownLatch(1);
 
-    private @Nullable Staged staged;
+    /** The files that have passed the check, and are not yet installed. */
+    private @Nullable FileSet approved;
+    /** The files that are installed, and have not been checked there. */
+    private @Nullable FileSet unchecked;
     /** The files whose reload has failed. It is not retried, because it may restart a service. */
     private @Nullable FileSet failed;
     /** The files whose pending reload has succeeded, so that only its trial remains to be released. */
@@ -31,12 +44,26 @@ final class Puller implements AutoCloseable {
     /** The acquisition of the lock after which the source has caught up. */
     private @Nullable Held caughtUp;
 
-    Puller(PrefixSource source, TargetDirectory directory, Hooks hooks, @Nullable RolloutLock lock) {
+    Puller(
+            PrefixSource source,
+            TargetDirectory directory,
+            Hooks hooks,
+            @Nullable RolloutLock lock,
+            Consumer<String> report) {
         this.source = source;
         this.directory = directory;
         this.hooks = hooks;
         this.lock = lock;
         this.pending = new PendingReload(directory.state());
+        this.checker = new Checker(hooks, directory, report);
+    }
+
+    /** Announces that the process will exit after the current step. Thread-safe. */
+    void stop() {
+        if (lock != null) {
+            lock.stop();
+        }
+        stopping.countDown();
     }
 
     /** Does what is possible now. Returns null if it has to wait for the lock or for other files. */
@@ -45,8 +72,9 @@ final class Puller implements AutoCloseable {
         try {
             Result result = advance();
             if (result != null) {
-                close();
+                releaseLock();
                 hasChanged = false;
+                recheck();
             }
             return result;
         } catch (IOException | BalsaException failure) {
@@ -54,9 +82,8 @@ final class Puller implements AutoCloseable {
                 lock.close();
             }
             try {
-                if (heldBack == null) {
-                    discardStaged();
-                }
+                approved = heldBack == null ? null : approved;
+                directory.settle();
             } catch (IOException alsoFailed) {
                 failure.addSuppressed(alsoFailed);
             }
@@ -72,29 +99,30 @@ final class Puller implements AutoCloseable {
         }
         if (wanted.isSameAs(failed)) {
             if (lock != null) {
-                var unused = lock.poll(); // Keeps or regains the lock, so that this host tries the next change first.
+                var unused =
+                        lock.poll(wanted); // Keeps or regains the lock, so that this host tries the next change first.
             }
             return null;
         }
-        if (staged != null && !wanted.isSameAs(staged.files())) {
-            discardStaged();
+        if (!wanted.isSameAs(approved)) {
+            approved = null;
+            if (!directory.has(wanted)) {
+                directory.requireNoConflict(wanted);
+                checker.approve(wanted, needsReload());
+                approved = wanted;
+            }
         }
-        if (staged == null && !directory.has(wanted)) {
-            StoredVersion version = directory.stage(wanted);
-            hooks.check(version.files(), wanted.revision());
-            staged = new Staged(wanted, version);
-        }
-        if (staged == null && !needsReload()) {
+        if (approved == null && !needsReload()) {
             return new Result(wanted, hasChanged);
         }
-        return lock != null && directory.hasFiles() ? applyUnder(lock, wanted) : apply(wanted);
+        return lock != null && directory.hasFiles() ? applyUnder(lock, wanted) : apply(wanted, pending.exists());
     }
 
     private @Nullable Result applyUnder(RolloutLock rollout, FileSet wanted) throws IOException, InterruptedException {
         if (heldBack != null) {
             requireNoOtherTrial(rollout, wanted); // Avoids acquiring the lock for each retry.
         }
-        Held held = rollout.poll();
+        Held held = rollout.poll(wanted);
         if (held == null) {
             return null;
         }
@@ -105,10 +133,12 @@ final class Puller implements AutoCloseable {
             return advance();
         }
         requireNoOtherTrial(rollout, wanted);
-        if (hooks.hasReload()) {
-            rollout.beginTrial(wanted, pending.begin());
+        boolean wasPending = pending.exists();
+        if ((hooks.hasReload() && !rollout.beginTrial(wanted, pending.begin())) || !held.isAlive()) {
+            cancel(wasPending);
+            return null;
         }
-        return held.isAlive() ? apply(wanted) : null;
+        return apply(wanted, wasPending);
     }
 
     private void requireNoOtherTrial(RolloutLock rollout, FileSet wanted) throws IOException {
@@ -117,24 +147,76 @@ final class Puller implements AutoCloseable {
         heldBack = null;
     }
 
-    private Result apply(FileSet wanted) throws IOException, InterruptedException {
+    private Result apply(FileSet wanted, boolean wasPending) throws IOException, InterruptedException {
         if (hooks.hasReload()) {
             var unused = pending.begin();
         }
         failed = null;
-        if (staged != null) {
-            directory.switchTo(staged.version());
+        if (approved != null) {
+            install(wanted, wasPending);
         }
-        try {
-            hooks.reload(directory.root(), wanted.revision());
-        } catch (PullException failure) {
+        if (!hooks.isEmpty() || lock != null) {
+            directory.settle(); // A service that restarts must not find the old version.
+        }
+        String failure = hooks.reload(directory.root(), wanted.revision());
+        if (failure != null) {
             failed = wanted;
-            throw failure;
+            throw reloadFailure(wanted, failure);
         }
         hasChanged = true;
         reloaded = hooks.hasReload() ? wanted : null;
         confirmReload();
         return new Result(wanted, true);
+    }
+
+    private void install(FileSet wanted, boolean wasPending) throws IOException {
+        StoredVersion before = directory.current();
+        try {
+            directory.switchTo(wanted);
+        } catch (IOException failure) {
+            if (Objects.equals(directory.current(), before)) {
+                cancel(wasPending); // A full disk here says nothing about the change.
+            }
+            throw failure;
+        }
+        approved = null;
+        unchecked = wanted;
+    }
+
+    /** Undoes the preparations for a switch that has not happened. */
+    private void cancel(boolean wasPending) throws IOException {
+        if (lock != null && !lock.abandonTrial()) {
+            return; // The token must stay, so that this host recognizes its trial.
+        }
+        if (!wasPending) {
+            pending.end();
+        }
+    }
+
+    private PullException reloadFailure(FileSet files, String failure) throws IOException, InterruptedException {
+        String subject = "the reload of revision " + files.revision();
+        boolean wasSignalled = Hooks.wasSignalled(failure);
+        boolean isStopping =
+                stopping.await(wasSignalled ? SIGNAL_DELAY_MILLIS : EXIT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        if (isStopping && wasSignalled) {
+            return new PullException(
+                    ExitCodes.RELOAD_FAILED, subject + " was interrupted; it runs again at the next start");
+        }
+        if (lock != null) {
+            lock.failTrial(files, pending.begin());
+        }
+        return new PullException(
+                ExitCodes.RELOAD_FAILED,
+                subject + " failed: " + failure + "; its files stay; repair the service and restart this pull, "
+                        + files.remedies());
+    }
+
+    private void recheck() throws InterruptedException {
+        FileSet installed = unchecked;
+        unchecked = null;
+        if (installed != null && stopping.getCount() > 0) {
+            checker.recheck(installed);
+        }
     }
 
     private boolean needsReload() {
@@ -159,17 +241,16 @@ final class Puller implements AutoCloseable {
         reloaded = null;
     }
 
-    private void discardStaged() throws IOException {
-        staged = null;
-        directory.cleanUp();
-    }
-
-    /** Releases the lock, and deletes the versions that are no longer needed. Further steps may follow. */
-    @Override
-    public void close() throws IOException {
+    private void releaseLock() {
         if (lock != null) {
             lock.close();
         }
-        discardStaged();
+    }
+
+    /** Releases the lock, and leaves only the current version. */
+    @Override
+    public void close() throws IOException {
+        releaseLock();
+        directory.settle();
     }
 }

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,42 +23,70 @@ import org.jspecify.annotations.Nullable;
  * Before its switch, a host therefore also acquires the <em>trial</em> {@code NAME/trying/ID} for that set of files. This
  * second lock outlives the process, and is released only after a successful reload. It holds back no other set of files,
  * so a host that never returns does not block the next change. Unlike a key, it needs no write permission.
+ *
+ * <p>Only {@link #stop} may be called by another thread.
  */
 final class RolloutLock implements AutoCloseable {
     /** Leaves space for the suffix of a trial. */
     static final int NAME_BYTES_MAX = 200;
 
-    private static final Duration YEAR = Duration.ofDays(365);
+    static final Duration YEAR = Duration.ofDays(365);
+
+    /** How long a reload that fails during a shutdown holds back its change. The service may just have stopped first. */
+    static final Duration DOUBT = Duration.ofMinutes(2);
+
+    private static final String REPAIR = "repair the service there and restart its pull";
 
     private final BalsaClient client;
     private final DistributedLock lock;
     private final String trials;
     private final String host;
+    private final Duration waitMax;
     private final Runnable wake;
     private final Consumer<String> report;
 
     private @Nullable CompletableFuture<Held> request;
+    private long requestedAtNanos;
+
+    // Guarded by this.
+    /** The trial that this process has begun, while it has no result. */
+    private @Nullable Held openTrial;
+
+    private boolean isStopping;
 
     /**
      * Creates a lock that runs {@code wake} when it is acquired or lost.
      *
      * @param client must not release its locks when it is closed
      */
-    RolloutLock(BalsaClient client, String name, String host, Runnable wake, Consumer<String> report) {
+    RolloutLock(
+            BalsaClient client, String name, String host, Duration waitMax, Runnable wake, Consumer<String> report) {
         this.client = client;
         this.lock = client.lock(name).value(host);
         this.trials = name + "/trying/";
         this.host = host;
+        this.waitMax = waitMax;
         this.wake = wake;
         this.report = report;
     }
 
-    /** Returns the lock if this host holds it. Otherwise, joins the queue or stays in it, and returns null. */
+    /**
+     * Returns the lock if this host holds it. Otherwise, joins the queue or stays in it, and returns null.
+     *
+     * @throws PullException if it has waited too long
+     */
     @Nullable
-    Held poll() {
+    Held poll(FileSet files) throws PullException {
         if (request != null) {
             try {
                 Held held = request.getNow(null);
+                if (held == null && System.nanoTime() - requestedAtNanos >= waitMax.toNanos()) {
+                    close();
+                    throw new PullException(
+                            ExitCodes.CONDITION_FAILED,
+                            "revision " + files.revision() + " was not applied, because the lock " + lock.name()
+                                    + " was not free within --lock-timeout; 'balsa locks' shows its holder");
+                }
                 if (held == null || held.isAlive()) {
                     return held;
                 }
@@ -67,17 +97,27 @@ final class RolloutLock implements AutoCloseable {
                 throw failure.getCause() instanceof BalsaException cause ? cause : failure;
             }
         }
-        request = lock.tryAcquire().map(CompletableFuture::completedFuture).orElseGet(this::joinQueue);
+        request = lock.tryAcquire().map(CompletableFuture::completedFuture).orElseGet(() -> joinQueue(files));
         var unused = request.whenComplete(this::onResult);
         return null;
     }
 
     /** Reports the holder after a failed attempt. Before it, all hosts that see a change would find the lock free. */
-    private CompletableFuture<Held> joinQueue() {
+    private CompletableFuture<Held> joinQueue(FileSet files) {
         lock.holder()
-                .ifPresent(
-                        other -> report.accept("waiting for the lock " + lock.name() + ", held by " + other.value()));
-        return lock.acquireAsync(YEAR);
+                .ifPresent(other -> report.accept("waiting for the lock " + lock.name() + ", held by " + other.value()
+                        + "; if its reload of revision " + files.revision() + " has failed, " + REPAIR + ", "
+                        + files.remedies()));
+        requestedAtNanos = System.nanoTime();
+        CompletableFuture<Held> queued = lock.acquireAsync(YEAR);
+        var unused = queued.copy()
+                .orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((held, failure) -> {
+                    if (failure instanceof TimeoutException) {
+                        wake.run();
+                    }
+                });
+        return queued;
     }
 
     private void onResult(@Nullable Held held, @Nullable Throwable failure) {
@@ -97,26 +137,73 @@ final class RolloutLock implements AutoCloseable {
             throw new PullException(
                     ExitCodes.CONDITION_FAILED,
                     "revision " + files.revision() + " is held back, because its reload has not succeeded on "
-                            + trial.value() + "; push a fix, roll back, or override this with 'balsa lease revoke "
-                            + trial.fence() + "'");
+                            + trial.value() + "; " + REPAIR + ", " + files.remedies()
+                            + "; to apply it anyway, run 'balsa lease revoke " + trial.fence() + "'");
         }
     }
 
-    void beginTrial(FileSet files, String token) throws IOException {
-        DistributedLock trial = client.lock(trials + files.id()).ttl(YEAR).value(host + suffix(token));
-        if (trial.tryAcquire().isEmpty()
-                && trial.holder().filter(holder -> isOwn(holder, token)).isEmpty()) {
-            throw new IOException("another host is trying revision " + files.revision());
+    /** Returns false if the process is stopping. The trial of an earlier attempt continues, and outlasts a stop. */
+    synchronized boolean beginTrial(FileSet files, String token) throws IOException {
+        if (isStopping) {
+            return false;
+        }
+        DistributedLock trial = trial(files, token).ttl(YEAR);
+        Held acquired = trial.tryAcquire().orElse(null);
+        if (acquired == null) {
+            Holder earlier = trial.holder()
+                    .filter(holder -> isOwn(holder, token))
+                    .orElseThrow(() -> new IOException("another host is trying revision " + files.revision()));
+            if (earlier.ttl().compareTo(DOUBT) > 0) {
+                return true;
+            }
+            client.endLease(earlier.fence());
+            return beginTrial(files, token);
+        }
+        openTrial = acquired;
+        return true;
+    }
+
+    private DistributedLock trial(FileSet files, String token) {
+        return client.lock(trials + files.id()).value(host + suffix(token));
+    }
+
+    /** Releases the trial now, because a kill may follow before the reload ends, and this host may never return. */
+    synchronized void stop() {
+        isStopping = true;
+        var unused = abandonTrial();
+    }
+
+    /** Releases a trial that has shown nothing about its files. Returns false if that has failed. */
+    synchronized boolean abandonTrial() {
+        if (openTrial != null) {
+            try {
+                client.endLease(openTrial.fence());
+            } catch (BalsaException failure) {
+                report.accept("other hosts may hold this change back until you run 'balsa lease revoke "
+                        + openTrial.fence() + "': " + failure.getMessage());
+                return false;
+            }
+            openTrial = null;
+        }
+        return true;
+    }
+
+    /** Keeps the trial after a failed reload. During a shutdown, it keeps it only for {@link #DOUBT}. */
+    synchronized void failTrial(FileSet files, String token) {
+        openTrial = null;
+        if (isStopping) {
+            var unused = trial(files, token).ttl(DOUBT).tryAcquire();
         }
     }
 
     /** Releases all trials of this host, including those of earlier processes. */
-    void endTrials(@Nullable String token) {
+    synchronized void endTrials(@Nullable String token) {
         for (Holder trial : client.locks(trials)) {
             if (isOwn(trial, token)) {
                 client.endLease(trial.fence());
             }
         }
+        openTrial = null;
     }
 
     private static boolean isOwn(Holder trial, @Nullable String token) {

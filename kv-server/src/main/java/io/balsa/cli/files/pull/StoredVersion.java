@@ -4,21 +4,25 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.balsa.cli.files.FileNames;
 import io.balsa.client.KeyValue;
+import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredVersion {
     private static final String MANIFEST = "manifest";
+    private static final String CHECK = "check";
+    private static final String PASSED = "passed";
 
     private final Path home;
     private final Path files;
@@ -70,58 +76,86 @@ final class StoredVersion {
         return paths.stream().filter(path -> path.getNameCount() == 1).collect(Collectors.toSet());
     }
 
-    /** Writes the files. Those that are unchanged in {@code base} become hard links, which need no flush or space. */
+    /**
+     * Writes and flushes the files. They get their names only after the slow part, so that a program that walks the directory
+     * meanwhile, or after a crash, does not take them for its configuration. Those that are unchanged in {@code base} keep their
+     * modification time. They are not hard links, which cron rejects, and whose watchers would miss the switch.
+     */
     void write(FileSet wanted, @Nullable StoredVersion base) throws IOException {
-        DurableFiles.createDirectory(home);
-        DurableFiles.createDirectory(files);
-        for (String directory : directories) {
-            DurableFiles.createDirectory(resolve(directory));
-        }
+        PrivateFiles.createDirectory(home);
+        List<Path> parts = new ArrayList<>();
         for (Map.Entry<String, KeyValue> file : wanted.files().entrySet()) {
-            String name = file.getKey();
-            ByteBuffer content = file.getValue().value();
-            if (base == null || !base.has(name, content) || !link(resolve(name), base.resolve(name))) {
-                DurableFiles.create(resolve(name), content);
+            Path part = home.resolve(Integer.toString(parts.size()));
+            parts.add(part);
+            PrivateFiles.create(part, file.getValue().value());
+            FileTime unchangedSince = base == null
+                    ? null
+                    : base.timeOf(file.getKey(), file.getValue().value());
+            if (unchangedSince != null) {
+                Files.setLastModifiedTime(part, unchangedSince);
             }
         }
-        for (String directory : directories) {
-            DurableFiles.flush(resolve(directory));
+        PrivateFiles.flushAll(parts);
+        List<Path> created = new ArrayList<>(List.of(files));
+        directories.forEach(name -> created.add(resolve(name)));
+        for (Path directory : created) {
+            PrivateFiles.createDirectory(directory);
         }
-        DurableFiles.flush(files);
+        Iterator<Path> nextPart = parts.iterator();
+        for (String name : wanted.files().keySet()) {
+            Renames.atomically(nextPart.next(), resolve(name));
+        }
+        PrivateFiles.flushAll(created);
     }
 
-    private static boolean link(Path link, Path existing) {
-        try {
-            Files.createLink(link, existing);
-            return true;
-        } catch (IOException unsupported) {
-            return false;
+    /** Records whether the check has passed while this version was installed. */
+    void recordCheck(boolean hasPassed) throws IOException {
+        PrivateFiles.writeAtomically(home, CHECK, hasPassed ? PASSED : "failed");
+    }
+
+    Optional<Boolean> checkResult() throws IOException {
+        Path record = home.resolve(CHECK);
+        return Files.exists(record) ? Optional.of(Files.readString(record).equals(PASSED)) : Optional.empty();
+    }
+
+    /** Reads the files that still exist. */
+    Map<String, ByteBuffer> contents() {
+        Map<String, ByteBuffer> contents = new HashMap<>();
+        for (String name : names) {
+            try {
+                contents.put(name, ByteBuffer.wrap(Files.readAllBytes(resolve(name))));
+            } catch (IOException unreadable) {
+                // The service cannot read it either.
+            }
         }
+        return contents;
     }
 
     void seal() throws IOException {
-        DurableFiles.writeAtomically(home, MANIFEST, String.join("\0", names));
+        PrivateFiles.writeAtomically(home, MANIFEST, String.join("\0", names));
     }
 
     /** Compares the files on disk, so that a manual edit counts as a difference. */
     boolean has(FileSet wanted) {
         return names.size() == wanted.files().size()
                 && wanted.files().entrySet().stream()
-                        .allMatch(file -> has(file.getKey(), file.getValue().value()));
+                        .allMatch(file -> timeOf(file.getKey(), file.getValue().value()) != null);
     }
 
-    private boolean has(String name, ByteBuffer content) {
+    /** Returns the modification time of a file, or null unless it has this content. */
+    private @Nullable FileTime timeOf(String name, ByteBuffer content) {
         if (!names.contains(name)) {
-            return false;
+            return null;
         }
         Path file = resolve(name);
         try {
             BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS);
-            return found.isRegularFile()
+            boolean isSame = found.isRegularFile()
                     && found.size() == content.remaining()
                     && ByteBuffer.wrap(Files.readAllBytes(file)).equals(content);
+            return isSame ? found.lastModifiedTime() : null;
         } catch (IOException unreadable) {
-            return false;
+            return null;
         }
     }
 
@@ -144,35 +178,23 @@ final class StoredVersion {
         return null;
     }
 
-    /** Deletes this version, except for foreign files and the directories that contain them. */
-    void delete() throws IOException {
+    /**
+     * Deletes the files, except for foreign ones and the directories that contain them. Returns false if only those were left.
+     */
+    boolean deleteFiles() throws IOException {
         boolean isSealed = isSealed(home);
-        if (isSealed) {
-            deleteTree(
-                    files,
-                    path -> path.equals(files)
-                            || paths.contains(path.subpath(files.getNameCount(), path.getNameCount())));
-        }
-        if (!isSealed || Files.notExists(files)) {
-            deleteTree(home, path -> true);
-        }
+        return PrivateFiles.deleteTree(
+                        files,
+                        path -> !isSealed
+                                || path.equals(files)
+                                || paths.contains(path.subpath(files.getNameCount(), path.getNameCount())))
+                || Files.notExists(files);
     }
 
-    private static void deleteTree(Path path, Predicate<Path> isOwn) throws IOException {
-        if (!isOwn.test(path)) {
-            return;
-        }
-        if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
-                for (Path child : children) {
-                    deleteTree(child, isOwn);
-                }
-            }
-        }
-        try {
-            Files.deleteIfExists(path);
-        } catch (DirectoryNotEmptyException hasForeignFiles) {
-            // It stays until their owner has removed them.
+    /** Deletes the rest, unless foreign files remain. */
+    void deleteHome() throws IOException {
+        if (Files.notExists(files)) {
+            var unused = PrivateFiles.deleteTree(home, path -> true);
         }
     }
 

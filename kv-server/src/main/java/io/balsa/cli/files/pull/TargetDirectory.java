@@ -9,12 +9,20 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,54 +35,93 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * app.conf → ..data/app.conf    one link for each top-level file or directory
  * ..data → ..balsa/7/files
- * ..balsa/6, ..balsa/7          the previous and the current {@link StoredVersion}
+ * ..balsa/7                     the current {@link StoredVersion}
  * </pre>
  *
  * <p>New links are created before the switch, and obsolete ones are deleted after it. Meanwhile they are broken, so each
  * file appears or disappears exactly at the switch.
+ *
+ * <p>A program that walks the directory also finds every other version in it. A new one is therefore written only for an
+ * immediate switch, and the old one is deleted after a short grace period for its readers (ADR 46).
  */
 final class TargetDirectory implements AutoCloseable {
     private static final Path DATA = Path.of(FileNames.DATA);
+    private static final String LOCK = "lock";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,17}");
     private static final Pattern DATA_TARGET =
             Pattern.compile(Pattern.quote(FileNames.STATE) + "/(" + NUMBER + ")/files");
 
+    private final Path givenPath;
     private final Path root;
     private final Path state;
+    private final Duration grace;
     private final FileChannel lockFile;
+    private final @Nullable Object lockFileKey;
+    /** The {@link System#nanoTime} at which the grace period of each replaced version ends, by the version's home. */
+    private final Map<Path, Long> retired = new HashMap<>();
 
     private @Nullable StoredVersion current;
 
-    private TargetDirectory(Path root) throws IOException {
-        this.root = root;
+    private TargetDirectory(Path path, Duration grace) throws IOException {
+        this.givenPath = path.toAbsolutePath().normalize();
+        this.root = path.toRealPath();
+        this.grace = grace;
         this.state = root.resolve(FileNames.STATE);
         if (!Files.isDirectory(state, NOFOLLOW_LINKS)) {
-            DurableFiles.createDirectory(state);
+            PrivateFiles.createDirectory(state);
         }
-        Path lock = state.resolve("lock");
+        Path lock = state.resolve(LOCK);
         lockFile = FileChannel.open(
                 lock,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                 FileModes.initial(lock, "rw-------"));
+        lockFileKey = fileKey(lock);
     }
 
     /** Opens or creates the directory, excludes other pulls, and removes the remains of an interrupted switch. */
-    static TargetDirectory open(Path path) throws IOException {
+    static TargetDirectory open(Path path, Duration grace) throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, FileModes.initial(path, "rwxr-xr-x"));
         }
-        TargetDirectory directory = new TargetDirectory(path.toRealPath());
+        TargetDirectory directory = new TargetDirectory(path, grace);
         try {
             if (directory.lockFile.tryLock() == null) {
                 throw new IOException("another 'balsa pull' is using " + path);
             }
             Path home = directory.linkedVersion();
             directory.current = home == null ? null : StoredVersion.read(home);
-            directory.cleanUp();
+            directory.recover();
             return directory;
         } catch (IOException failure) {
             directory.close();
             throw failure;
+        }
+    }
+
+    private void recover() throws IOException {
+        CheckCopy.deleteAbandoned(state);
+        deleteObsoleteLinks();
+        for (long number : numbers()) {
+            if (number < currentNumber() && StoredVersion.isSealed(home(number))) {
+                Instant switched = Files.getLastModifiedTime(root.resolve(DATA), NOFOLLOW_LINKS)
+                        .toInstant();
+                Duration age = Duration.between(switched, Instant.now()).abs();
+                retire(home(number), age.compareTo(grace) < 0 ? grace.minus(age) : Duration.ZERO);
+            }
+        }
+        settle();
+    }
+
+    private static @Nullable Object fileKey(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
+    /** Returns whether the directory was deleted or replaced, so that its lock no longer excludes other pulls. */
+    boolean isLost() {
+        try {
+            return !Objects.equals(lockFileKey, fileKey(state.resolve(LOCK)));
+        } catch (IOException failure) {
+            return failure instanceof NoSuchFileException;
         }
     }
 
@@ -95,6 +142,16 @@ final class TargetDirectory implements AutoCloseable {
         return root;
     }
 
+    /** Returns the absolute path under which the user knows the directory, which may contain links. */
+    Path givenPath() {
+        return givenPath;
+    }
+
+    @Nullable
+    StoredVersion current() {
+        return current;
+    }
+
     Path state() {
         return state;
     }
@@ -110,33 +167,45 @@ final class TargetDirectory implements AutoCloseable {
                 && current.topLevel().stream().allMatch(this::isOwnLink);
     }
 
-    /** Writes a version that is not yet visible. Unless it is switched to, {@link #cleanUp} deletes it. */
-    StoredVersion stage(FileSet wanted) throws IOException {
+    /** Throws if a foreign file would block the switch to these files. */
+    void requireNoConflict(FileSet wanted) throws IOException {
+        var unused = missingLinks(new StoredVersion(state, wanted.files().keySet()));
+    }
+
+    /** Writes the files and switches to them. Even after a failure, {@link #current} is the version in use. */
+    void switchTo(FileSet wanted) throws IOException {
         NavigableSet<Long> numbers = numbers();
         long number = Math.max(currentNumber(), numbers.isEmpty() ? 0 : numbers.last()) + 1;
         StoredVersion next = new StoredVersion(home(number), wanted.files().keySet());
-        var unused = missingLinks(next); // Reports a conflict before this host delays others.
         next.write(wanted, current);
-        return next;
-    }
-
-    void switchTo(StoredVersion next) throws IOException {
         List<Path> missing = missingLinks(next);
         next.seal();
-        Path link = state.resolve("next");
-        Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, root.relativize(next.files()));
-        DurableFiles.flush(state);
+        Path link = prepareLink(next);
         for (Path name : missing) {
             Files.createSymbolicLink(root.resolve(name), DATA.resolve(name));
         }
         if (!missing.isEmpty()) {
-            DurableFiles.flush(root);
+            PrivateFiles.flush(root);
         }
         Renames.atomically(link, root.resolve(DATA));
+        if (current != null) {
+            retire(current.home(), grace);
+        }
         current = next;
         deleteObsoleteLinks();
-        DurableFiles.flush(root);
+        PrivateFiles.flush(root);
+    }
+
+    private Path prepareLink(StoredVersion version) throws IOException {
+        Path link = state.resolve("next");
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, root.relativize(version.files()));
+        PrivateFiles.flush(state);
+        return link;
+    }
+
+    private void retire(Path home, Duration time) {
+        retired.put(home, System.nanoTime() + time.toNanos());
     }
 
     /** Returns the links to create for a version. Throws if the switch would replace or hide a foreign file. */
@@ -168,16 +237,47 @@ final class TargetDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes all versions except the current one and its predecessor, which a program may still be reading. */
+    /** Returns the nanoseconds until {@link #cleanUp} can delete a replaced version, or -1 if there is none. */
+    long graceNanos() {
+        long now = System.nanoTime();
+        return retired.values().stream()
+                .mapToLong(end -> Math.max(0, end - now))
+                .min()
+                .orElse(-1);
+    }
+
+    /** Waits for all grace periods, and leaves only the current version. */
+    void settle() throws IOException {
+        cleanUp();
+        while (!retired.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(graceNanos());
+            cleanUp();
+        }
+    }
+
+    /** Deletes the broken links, and the versions that are neither current nor in their grace period. */
     void cleanUp() throws IOException {
+        long now = System.nanoTime();
+        retired.values().removeIf(end -> end - now <= 0);
+        if (isLost()) {
+            return;
+        }
         deleteObsoleteLinks();
-        boolean hasPredecessor = false;
-        for (long number : numbers().descendingSet()) {
-            if (!hasPredecessor && number < currentNumber() && StoredVersion.isSealed(home(number))) {
-                hasPredecessor = true;
-            } else if (number != currentNumber()) {
-                StoredVersion.read(home(number)).delete();
+        for (long number : numbers()) {
+            if (number != currentNumber() && !retired.containsKey(home(number))) {
+                StoredVersion version = StoredVersion.read(home(number));
+                if (version.deleteFiles() && (number < currentNumber() || StoredVersion.isSealed(home(number)))) {
+                    announce();
+                }
+                version.deleteHome();
             }
+        }
+    }
+
+    /** Replaces the link with an equal one. A program that watches the top level, and walks the rest, then reads it again. */
+    private void announce() throws IOException {
+        if (current != null && Files.isSymbolicLink(root.resolve(DATA))) {
+            Renames.atomically(prepareLink(current), root.resolve(DATA));
         }
     }
 

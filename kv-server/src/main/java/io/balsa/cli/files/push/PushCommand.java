@@ -2,12 +2,12 @@ package io.balsa.cli.files.push;
 
 import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FilePrefix;
-import io.balsa.cli.plan.Difference;
-import io.balsa.cli.plan.DifferencePrinter;
-import io.balsa.cli.plan.Differences;
+import io.balsa.cli.files.SizeLimit;
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.PlanOptions;
 import io.balsa.cli.plan.PlanSummary;
 import io.balsa.cli.plan.PlanWriter;
+import io.balsa.cli.plan.PrefixGuard;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
@@ -16,12 +16,16 @@ import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
+import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,19 +38,20 @@ import picocli.CommandLine.ParentCommand;
         name = "push",
         mixinStandardHelpOptions = true,
         description = {
-            "Write a directory's files to a prefix in one transaction, after showing the changes and asking for"
-                    + " confirmation.",
+            "Write a directory's files to a prefix, after showing the changes and asking for confirmation.",
             "The file a/b.conf becomes the key PREFIX/a/b.conf, byte for byte. Unchanged files and .git are skipped."
-                    + " Links must stay inside the directory. If another client changes a listed key meanwhile, nothing"
-                    + " is written, and the exit code is 3. A push is limited to " + PushCommand.LIMIT + "."
+                    + " Links must stay inside the directory. If another client changes a listed key meanwhile, the"
+                    + " exit code is 3. A prefix is limited to " + SizeLimit.TEXT + ".",
+            "One transaction holds " + PushCommand.ATOMIC_LIMIT + ". If a push needs several, 'balsa pull' and Spring"
+                    + " applications wait for the last one. If such a push is interrupted, repeat it."
         },
         footerHeading = "%nExample:%n",
         footer = {
-            "  balsa push config --prefix config --dry-run",
-            "  balsa push config --prefix config --prune --yes --keys-only"
+            "  balsa push config --prefix config --exclude '*.md' --dry-run",
+            "  balsa push config --prefix config --tracked --prune --yes --keys-only"
         })
 public final class PushCommand extends ClientCommand {
-    static final String LIMIT = WritePlan.KEYS_MAX + " changed files, " + (WritePlan.WRITTEN_BYTES_MAX >> 20)
+    static final String ATOMIC_LIMIT = WritePlan.KEYS_MAX + " changed files, " + (WritePlan.WRITTEN_BYTES_MAX >> 20)
             + " MiB of new values and " + (WritePlan.REPLACED_BYTES_MAX >> 20) + " MiB of replaced values";
 
     @ParentCommand
@@ -63,8 +68,23 @@ public final class PushCommand extends ClientCommand {
             description = "Prefix of the keys. A trailing slash is optional.")
     private @Nullable FilePrefix prefix;
 
-    @Option(names = "--prune", description = "Delete the keys under PREFIX/ that have neither a file nor a lease.")
+    @Option(
+            names = "--prune",
+            description = "Delete the keys under PREFIX/ that have no file, unless they are excluded or have a lease."
+                    + " Any concurrent change under PREFIX/ then fails the push.")
     private boolean prune;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "GLOB",
+            description = "Neither write nor delete the files that match, as in .gitignore: '*.md' at any depth,"
+                    + " '/test' or 'a/**/b' from DIR, 'tmp/' only for directories. Repeatable.")
+    private List<String> excludes = new ArrayList<>();
+
+    @Option(
+            names = "--tracked",
+            description = "Push only the files that Git tracks, as they are in the working tree. Requires git.")
+    private boolean tracked;
 
     @Mixin
     private final PlanOptions review = new PlanOptions();
@@ -80,51 +100,78 @@ public final class PushCommand extends ClientCommand {
             throw new IllegalArgumentException("DIR must not be empty; use . for the current directory");
         }
         review.validate(Objects.requireNonNull(streams));
-        PlanWriter writer = new PlanWriter(client, fence.options(), "pushed");
+        FilePrefix target = Objects.requireNonNull(prefix);
+        Exclusions exclusions = new Exclusions(excludes);
         try (WritePlan plan = new WritePlan()) {
-            prepare(client, Objects.requireNonNull(prefix), plan);
-            String scope = Values.count(plan.writes(), "change") + " to " + prefix.text();
-            if (plan.writes() == 0 || review.isDryRun()) {
-                summarize(plan.writes() == 0 ? "nothing to push" : "would push " + scope, plan, null);
-            } else if (review.confirm("Push " + scope + " atomically?", streams, line().getErr())) {
-                writer.apply(plan);
-                summarize("pushed " + scope + " at revision " + writer.lastRevision(), plan, writer);
-            } else {
-                throw new IOException("cancelled");
+            PlanWriter writer = new PlanWriter(client, fence.options(), "pushed", plan);
+            try {
+                prepare(client, target, exclusions, plan, writer);
+                return confirmAndApply(writer, target);
+            } catch (IOException | BalsaException failure) {
+                return failed(failure, writer);
             }
+        }
+    }
+
+    /** Fills the plan, and prints the changes unless they are refused. */
+    private void prepare(
+            BalsaClient client, FilePrefix target, Exclusions exclusions, WritePlan plan, PlanWriter writer)
+            throws IOException {
+        Consumer<String> warn = text -> line().getErr().println("balsa: warning: " + text);
+        SourceDirectory source = SourceDirectory.read(RawArguments.file(directory), target, exclusions, tracked);
+        List<KeyValue> stored = target.list(client);
+        Markers markers = new Markers(target.text(), stored);
+        PushChanges changes = new PushChanges(target, exclusions, prune, markers);
+        changes.compare(stored, source.files());
+        Set<Key> ignored = source.ignoredByGit(warn);
+        changes.print(review.printer(line().getOut(), json()), ignored);
+        for (KeyValue file : source.files()) {
+            if (ignored.contains(file.key())) {
+                warn.accept("Git ignores the file for '"
+                        + Values.escaped(file.key().toString()) + "'; use --tracked or --exclude to leave it out");
+            }
+        }
+        skipped = changes.skipped();
+        changes.addTo(plan);
+        writer.useMarkersIfNeeded(markers);
+        if (prune) {
+            writer.useGuard(new PrefixGuard(target.text(), stored));
+        }
+        if (markers.exist()) {
+            warn.accept("an earlier push or rollback is incomplete, and this push takes its place");
+        }
+    }
+
+    private int confirmAndApply(PlanWriter writer, FilePrefix target) throws IOException {
+        String scope = Values.count(writer.writes(), "change") + " to " + target.text();
+        boolean isEmpty = writer.writes() == 0 && !writer.usesMarkers();
+        if (isEmpty || review.isDryRun()) {
+            summarize(isEmpty ? "nothing to push" : "would push " + scope, writer);
             return ExitCodes.OK;
-        } catch (IOException failure) {
-            throw new IOException(FileErrors.describe(failure) + "; nothing was pushed", failure);
         }
+        String question = "Push " + scope + (writer.usesMarkers() ? " in several transactions?" : " atomically?");
+        if (!review.confirm(question, Objects.requireNonNull(streams), line().getErr())) {
+            throw new IOException("cancelled");
+        }
+        writer.apply();
+        summarize("pushed " + scope + " at revision " + writer.lastRevision(), writer);
+        return ExitCodes.OK;
     }
 
-    /** Prints the changes and adds them to the plan. Throws unless they are atomic, and their result can be pulled. */
-    private void prepare(BalsaClient client, FilePrefix target, WritePlan plan) throws IOException {
-        Collection<KeyValue> files =
-                SourceDirectory.read(RawArguments.file(directory), target).values();
-        List<KeyValue> result = new ArrayList<>(files);
-        DifferencePrinter printer = review.printer(line().getOut(), json());
-        Differences differences = new Differences(target.list(client).iterator(), files.iterator());
-        for (Difference next = differences.next(); next != null; next = differences.next()) {
-            KeyValue extra = next.after() == null ? next.before() : null;
-            if (extra != null && (!prune || extra.lease() != 0)) {
-                printer.printSkipped(
-                        next, extra.lease() != 0 ? "no file, but it has a lease" : "no file; --prune deletes it");
-                result.add(extra);
-                skipped++;
-            } else {
-                printer.print(next);
-                plan.add(next);
-            }
+    private int failed(Exception failure, PlanWriter writer) throws IOException {
+        if (writer.usesMarkers() && (writer.hasWritten() || failure instanceof UnknownOutcomeException)) {
+            line().getErr()
+                    .println("balsa: the push is incomplete: " + ExitCodes.oneLine(failure.getMessage())
+                            + "; readers keep their version until you repeat it or roll back");
+            return ExitCodes.of(failure);
         }
-        if (plan.transactions() > 1) {
-            throw new IOException("these " + plan.writes()
-                    + " changes do not fit into one transaction, which is limited to " + LIMIT);
+        if (failure instanceof BalsaException known) {
+            throw known;
         }
-        target.newLimit().addAll(target.byName(result).values());
+        throw new IOException(FileErrors.describe(failure) + "; nothing was pushed", failure);
     }
 
-    private void summarize(String text, WritePlan plan, @Nullable PlanWriter writer) throws IOException {
-        print(text + (skipped == 0 ? "" : " (" + skipped + " skipped)"), new PlanSummary(plan, skipped, writer));
+    private void summarize(String text, PlanWriter writer) throws IOException {
+        print(text + (skipped == 0 ? "" : " (" + skipped + " skipped)"), new PlanSummary(writer, skipped));
     }
 }

@@ -1,4 +1,4 @@
-/** {@code balsa push}, which writes the files of a directory in one transaction. */
+/** {@code balsa push}, which writes the files of a directory to a prefix. */
 @NullMarked
 package io.balsa.cli.files.push;
 

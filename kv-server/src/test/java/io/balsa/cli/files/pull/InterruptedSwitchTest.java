@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,8 +46,8 @@ final class InterruptedSwitchTest {
     private static void install(Path root, Map<String, String> contents) throws IOException {
         SortedMap<String, KeyValue> files = new TreeMap<>();
         contents.forEach((name, content) -> files.put(name, KeyValue.of(name, content, 1)));
-        try (TargetDirectory target = TargetDirectory.open(root)) {
-            target.switchTo(target.stage(new FileSet(1, files)));
+        try (TargetDirectory target = TargetDirectory.open(root, Duration.ZERO)) {
+            target.switchTo(new FileSet("p/", 1, files));
             target.cleanUp();
         }
     }
@@ -72,7 +73,7 @@ final class InterruptedSwitchTest {
                         == 0,
                 "strace may not trace here");
         Set<Map<String, String>> outcomes = new HashSet<>();
-        for (String call : List.of("mkdir", "link", "write", "fsync", "symlink", "rename", "unlink", "rmdir")) {
+        for (String call : List.of("mkdir", "write", "fsync", "symlink", "rename", "unlink", "rmdir")) {
             boolean wasInterrupted = true;
             for (int nth = 1; wasInterrupted; nth++) {
                 Path root = directory.resolve(call + nth);
@@ -83,13 +84,14 @@ final class InterruptedSwitchTest {
                 if (wasInterrupted) {
                     outcomes.add(readable(root));
                 }
-                TargetDirectory.open(root).close();
+                TargetDirectory.open(root, Duration.ZERO).close();
                 assertThat(root.toFile().listFiles()).as("no broken links").allMatch(File::exists);
+                assertThat(Walk.contents(root)).as("a walk finds one version").isEqualTo(readable(root));
                 install(root, NEW);
                 assertThat(readable(root)).isEqualTo(NEW);
                 assertThat(root.resolve(FileNames.STATE).toFile().list())
                         .as("%s", root)
-                        .hasSize(3);
+                        .hasSize(2);
             }
         }
         assertThat(outcomes).hasSize(2);

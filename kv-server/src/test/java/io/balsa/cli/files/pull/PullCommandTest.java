@@ -83,8 +83,8 @@ final class PullCommandTest extends SharedServer {
         run.prints("revision " + revision + " ");
         assertThat(Files.readAllLines(file("log"))).allMatch(line -> line.matches("(\\d+):\\1"));
         assertThat(file("..balsa").toFile().list())
-                .as("two versions and the lock")
-                .hasSize(3);
+                .as("one version and the lock")
+                .hasSize(2);
     }
 
     @Test
@@ -180,5 +180,25 @@ final class PullCommandTest extends SharedServer {
         server.client.put(Key.of(new byte[] {'p', '/', -1}), "1");
         assertThat(pull().exits(4).err()).contains("not valid UTF-8");
         assertThat(directory.toFile().list()).containsOnly("..balsa");
+    }
+
+    @Test
+    void namesTheRevisionOfTheLastChangeEvenAfterADeletion() {
+        long put = server.put("p/a", "1", "p/b", "1");
+        server.put("p2/a", "unrelated");
+        pull("--reload", "false").exits(7).prints("revision " + put + " failed").prints("--to " + (put - 1));
+        server.client.delete("p/b");
+        long deletion = server.put("p2/a", "unrelated") - 1;
+        pull().exits(0).prints("switched to revision " + deletion + " ");
+    }
+
+    @Test
+    void folderKeysAreNoFiles() {
+        server.put("p/", "", "p/sub/", "");
+        pull().exits(1);
+        server.put("p/sub/a", "1");
+        Run run = pull("--watch").prints("(1 file)");
+        server.client.delete("p/sub/a");
+        run.prints("(0 files)");
     }
 }

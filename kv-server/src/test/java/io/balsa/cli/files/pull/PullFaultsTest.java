@@ -7,6 +7,7 @@ import io.balsa.cli.Balsa;
 import io.balsa.cli.files.FilesServer;
 import io.balsa.cli.files.FilesServer.Run;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Holder;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.launch.RestoreCommand;
@@ -14,6 +15,7 @@ import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Signals;
 import io.balsa.testkit.SmallDisk;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ final class PullFaultsTest {
     @TempDir
     Path directory;
 
+    private final List<ProcessHandle> processes = new ArrayList<>();
     private FilesServer server;
     private Path host;
 
@@ -47,6 +50,7 @@ final class PullFaultsTest {
 
     @AfterEach
     void stop() {
+        processes.forEach(ProcessHandle::destroyForcibly);
         server.close();
     }
 
@@ -161,27 +165,84 @@ final class PullFaultsTest {
         awaitContent("1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void signalDuringAReload(boolean isKill) throws Exception {
+    /** Starts a pull of a change in its own process, and waits until its reload runs. That ends with the file {@code running}. */
+    private Process startReload(String lastCommand) throws IOException {
+        List<String> command = new ArrayList<>(ServerProcess.java());
+        command.addAll(List.of(
+                "pull", host.toString(), "--prefix=p", "--watch", "--lock=web", "--endpoints=" + server.node.url));
+        command.add("--reload=cd $BALSA_DIR; touch running; while [ -e running ]; do sleep 0.1; done; " + lastCommand);
+        Files.deleteIfExists(host.resolve("running"));
+        Process pull = new ProcessBuilder(command).start();
+        processes.add(pull.toHandle());
+        eventually(() -> assertThat(host.resolve("running")).exists());
+        pull.descendants().forEach(processes::add);
+        return pull;
+    }
+
+    private Path installOnTwoHostsAndChange() {
         Path other = directory.resolve("other");
         server.start("pull", host).exits(0);
         server.start("pull", other).exits(0);
         server.put("p/a", "2");
-        List<String> command = new ArrayList<>(ServerProcess.java());
-        command.addAll(List.of(
-                "pull", host.toString(), "--prefix=p", "--watch", "--lock=web", "--endpoints=" + server.node.url));
-        command.add("--reload=cd $BALSA_DIR; touch running; while [ -e running ]; do sleep 0.1; done");
-        Process pull = new ProcessBuilder(command).start();
-        try {
-            eventually(() -> assertThat(host.resolve("running")).exists());
-            assertThat(server.start("pull", host).exits(4).err()).contains("another 'balsa pull'");
-            assertThat(Signals.send(isKill ? "KILL" : "TERM", pull.pid())).isTrue();
-            Files.delete(host.resolve("running"));
-            assertThat(pull.waitFor()).isEqualTo(isKill ? 137 : 143);
-        } finally {
-            pull.destroyForcibly();
-        }
+        return other;
+    }
+
+    /** Signals all processes, as systemd does by default. The reload's come first, which is the harder order. */
+    private static void stopAll(Process pull) throws InterruptedException {
+        pull.descendants().toList().forEach(ProcessHandle::destroy);
+        pull.toHandle().destroy();
+        assertThat(pull.waitFor()).isEqualTo(143);
+    }
+
+    @Test
+    void stoppingTheServiceDuringAReloadHoldsNothingBack() throws Exception {
+        Path other = installOnTwoHostsAndChange();
+        stopAll(startReload("true"));
+        server.start("pull", other, "--lock=web").exits(0);
+        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
+    }
+
+    @Test
+    void stoppingARepeatedReloadKeepsTheEarlierFailure() throws Exception {
+        Path other = installOnTwoHostsAndChange();
+        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
+        stopAll(startReload("true"));
+        server.start("pull", other, "--lock=web").exits(3);
+    }
+
+    @Test
+    void podThatIsKilledAfterItsGracePeriodHoldsNothingBack() throws Exception {
+        Path other = installOnTwoHostsAndChange();
+        Process pull = startReload("true");
+        pull.toHandle().destroy();
+        eventually(() -> assertThat(server.client.locks("web/")).isEmpty());
+        pull.destroyForcibly();
+        server.start("pull", other, "--lock=web").exits(0);
+    }
+
+    @Test
+    void reloadThatFailsDuringAStopHoldsItsChangeBackBriefly() throws Exception {
+        Path other = installOnTwoHostsAndChange();
+        Process pull = startReload("false");
+        pull.toHandle().destroy();
+        eventually(() -> assertThat(server.client.locks("web/")).isEmpty());
+        Files.delete(host.resolve("running"));
+        assertThat(pull.waitFor()).isEqualTo(143);
+        server.start("pull", other, "--lock=web").exits(3);
+        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.DOUBT);
+        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
+        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.YEAR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void signalDuringAReload(boolean isKill) throws Exception {
+        Path other = installOnTwoHostsAndChange();
+        Process pull = startReload("true");
+        assertThat(server.start("pull", host).exits(4).err()).contains("another 'balsa pull'");
+        assertThat(Signals.send(isKill ? "KILL" : "TERM", pull.pid())).isTrue();
+        Files.delete(host.resolve("running"));
+        assertThat(pull.waitFor()).isEqualTo(isKill ? 137 : 143);
         server.start("pull", other, "--lock=web").exits(isKill ? 3 : 0);
         assertThat(server.start("pull", host, "--lock=web", "--reload=true")
                         .exits(0)

@@ -2,6 +2,7 @@ package io.balsa.cli.files.pull;
 
 import static io.balsa.cli.files.FilesServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.FilesServer.Run;
@@ -11,7 +12,10 @@ import io.balsa.client.Held;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -66,11 +70,14 @@ final class RolloutTest extends SharedServer {
     void hostsThatRequestTheLockSimultaneouslyReportItsHolder() {
         List<String> messages = new CopyOnWriteArrayList<>();
         List<RolloutLock> locks = Stream.of("a", "b", "c", "d")
-                .map(host -> new RolloutLock(server.client, "web", host, () -> {}, messages::add))
+                .map(host -> new RolloutLock(server.client, "web", host, RolloutLock.YEAR, () -> {}, messages::add))
                 .toList();
         try {
             locks.stream()
-                    .map(lock -> CompletableFuture.supplyAsync(lock::poll, task -> new Thread(task).start()))
+                    .map(lock -> CompletableFuture.runAsync(
+                            () -> assertThatNoException()
+                                    .isThrownBy(() -> lock.poll(new FileSet("p/", 1, new TreeMap<>()))),
+                            task -> new Thread(task).start()))
                     .toList()
                     .forEach(CompletableFuture::join);
             assertThat(messages).hasSize(3).allMatch(message -> message.startsWith("waiting for the lock web"));
@@ -157,17 +164,52 @@ final class RolloutTest extends SharedServer {
                         .endpoints(proxy.url())
                         .discovery(false)
                         .build();
-                TargetDirectory target = TargetDirectory.open(directory.resolve("second"));
+                TargetDirectory target = TargetDirectory.open(directory.resolve("second"), Duration.ZERO);
                 Puller puller = new Puller(
                         new PrefixSource(lagging, new FilePrefix("p/"), () -> {}, message -> {}),
                         target,
                         new Hooks(),
-                        new RolloutLock(server.client, "web", "second", lockEvents::release, message -> {}))) {
+                        new RolloutLock(
+                                server.client, "web", "second", RolloutLock.YEAR, lockEvents::release, message -> {}),
+                        message -> {})) {
             assertThat(puller.step()).isNull();
             server.put("p/a", "fixed");
             lockEvents.acquire();
             assertThat(puller.step()).isNotNull();
         }
         assertThat(directory.resolve("second/a")).hasContent("fixed");
+    }
+
+    @Test
+    void waitForTheLockCanBeLimited() {
+        long revision = server.put("p/a", "next");
+        try (Held held = server.client.lock("web").acquire(LocalNode.WAIT_MAX)) {
+            assertThat(pull("first", "--lock-timeout", "100ms").exits(3).err())
+                    .contains(
+                            "restart its pull", "--to " + (revision - 1), "revision " + revision + " was not applied");
+            assertThat(held.isAlive()).isTrue();
+        }
+        assertThat(directory.resolve("first/a")).hasContent("good");
+    }
+
+    @Test
+    void waitingAndHeldBackHostsHaveOnlyTheirCurrentFiles() throws IOException {
+        Run first = failOnFirstHost();
+        Run second = pull("second", "--watch", "--check", "true").prints("waiting for the lock");
+        assertThat(Walk.contents(directory.resolve("second"))).isEqualTo(Map.of("a", "good"));
+        first.stop();
+        second.prints("held back");
+        assertThat(Walk.contents(directory.resolve("second"))).isEqualTo(Map.of("a", "good"));
+    }
+
+    @Test
+    void switchThatFailsLocallyHoldsNothingBack() throws IOException {
+        server.put("p/a", "next", "p/b", "new");
+        pull("first", "--check", "touch " + directory.resolve("first/b"))
+                .exits(4)
+                .prints("did not create");
+        assertThat(Walk.contents(directory.resolve("first"))).isEqualTo(Map.of("a", "good", "b", ""));
+        pull("second").exits(0);
+        assertReloads("second next");
     }
 }

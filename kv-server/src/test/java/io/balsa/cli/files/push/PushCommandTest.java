@@ -9,8 +9,6 @@ import io.balsa.client.CallOption;
 import io.balsa.client.ListQuery;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.PipedInputStream;
-import java.io.PipedOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,16 +83,11 @@ final class PushCommandTest extends SharedServer {
         server.put("p/updated", "old", "p/deleted", "old");
         write("created", "new");
         write("updated", "new");
-        try (PipedOutputStream keyboard = new PipedOutputStream()) {
-            Run run = server.start(new PipedInputStream(keyboard), true, "push", directory, "--prune")
-                    .prints("[y/N]");
-            server.put(key, "other");
-            List<String> before = stored();
-            keyboard.write("y\n".getBytes(UTF_8));
-            keyboard.flush();
-            assertThat(run.exits(3).err()).contains("changed '" + key + "'", "nothing was pushed");
-            assertThat(stored()).isEqualTo(before);
-        }
+        server.confirmAfter(() -> server.put(key, "other"), "push", directory, "--prune")
+                .exits(3)
+                .prints("changed '" + key + "'")
+                .prints("nothing was pushed");
+        assertThat(stored()).contains(key + "=other").noneMatch(entry -> entry.endsWith("=new"));
     }
 
     @Test
@@ -124,19 +117,69 @@ final class PushCommandTest extends SharedServer {
 
     @Test
     @Tag("extended")
-    void changeMustFitIntoOneTransaction() throws IOException {
-        write("0", "x".repeat((1 << 20) + 1));
-        assertRejected("the limit is 1 MiB");
-        write("0", "x".repeat(1 << 20));
-        write("1", "x");
-        assertRejected("1 MiB of new values");
-        for (int i = 0; i <= 128; i++) {
+    void changeThatFitsUsesOneTransaction() throws IOException {
+        long before = server.put("p/old", "1");
+        for (int i = 0; i < 127; i++) {
             write(String.valueOf(i), "\0".repeat(8 << 10));
         }
-        assertRejected("128 changed files");
-        Files.delete(directory.resolve("0"));
-        push("--yes", "--keys-only").exits(0);
-        assertThat(stored()).hasSize(128);
+        push("--yes", "--keys-only", "--prune").exits(0).prints("pushed 128 changes to p/ at revision " + (before + 1));
+    }
+
+    @Test
+    void refusalPrecedesTheDiffAndNamesTheLimit() throws IOException {
+        write("a", "1");
+        write("z", "x".repeat((1 << 20) + 1));
+        assertThat(push("--yes").exits(4).prints("the limit is 1 MiB").out()).isEmpty();
+        write("z", "1");
+        server.put("p/z/conflict", "1");
+        assertThat(push("--yes").exits(4).prints("cannot be a file").out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put p/new", "put p/same", "del p/same"})
+    void pruneFailsAfterAnyConcurrentChange(String change) throws IOException {
+        server.put("p/same", "1");
+        write("same", "1");
+        write("created", "new");
+        String key = change.substring(4);
+        Runnable other = change.startsWith("put") ? () -> server.put(key, "2") : () -> server.client.delete(key);
+        server.confirmAfter(other, "push", directory, "--prune")
+                .exits(3)
+                .prints("changed '" + key + "' after the changes were listed; nothing was pushed");
+        assertThat(server.client.get("p/created")).isEmpty();
+    }
+
+    @Test
+    void excludedFilesAreNeitherWrittenNorPrunedNorPrinted() throws IOException {
+        server.put("p/local/a", "secret", "p/b.md", "secret", "p/old", "1");
+        write("a", "1");
+        write("b.md", "2");
+        Files.createSymbolicLink(directory.resolve("broken.md"), Path.of("missing"));
+        Files.createSymbolicLink(directory.resolve(".#a"), Path.of("user@host.1"));
+        Run run = push("--yes", "--prune", "--exclude", "*.md", "--exclude", "/local/", "-o", "json");
+        assertThat(run.exits(0).out()).contains("\"reason\":\"excluded\"").doesNotContain("secret");
+        assertThat(stored()).containsExactly("p/a=1", "p/b.md=secret", "p/local/a=secret");
+    }
+
+    @Test
+    void configMapVolumeIsStoredOnce() throws IOException {
+        write("..plain/a", "1");
+        write("volume/..2026_01/a", "old");
+        write("volume/..2026_02/a", "new");
+        Files.createSymbolicLink(directory.resolve("volume/..data"), Path.of("..2026_02"));
+        Files.createSymbolicLink(directory.resolve("volume/a"), Path.of("..data/a"));
+        push("--yes").exits(0);
+        assertThat(stored()).containsExactly("p/..plain/a=1", "p/volume/a=new");
+    }
+
+    @Test
+    void folderKeysStayUnlessPruned() throws IOException {
+        server.put("p/", "", "p/sub/", "");
+        write("sub/a", "1");
+        push("--yes").exits(0);
+        assertThat(stored()).containsExactly("p/=", "p/sub/=", "p/sub/a=1");
+        push("--yes", "--prune").exits(0);
+        assertThat(stored()).containsExactly("p/sub/a=1");
     }
 
     @Test

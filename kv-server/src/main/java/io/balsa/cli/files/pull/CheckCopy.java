@@ -1,0 +1,105 @@
+package io.balsa.cli.files.pull;
+
+import io.balsa.cli.files.FileErrors;
+import io.balsa.cli.files.FileNames;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * A temporary copy of a version, for the check. It lies outside the pulled directory, where the service cannot find it. A note in
+ * the directory's state lets the next start delete it after a kill.
+ */
+final class CheckCopy implements AutoCloseable {
+    private static final String NOTE = "checking";
+    private static final String PREFIX = "balsa-check-";
+    /** Lets the group read, and passes it on to new files. */
+    private static final int GROUP_MODE = 02750;
+
+    private final Path state;
+    private final Path files;
+
+    private CheckCopy(Path state, Path files) {
+        this.state = state;
+        this.files = files;
+    }
+
+    static CheckCopy create(Path root, Map<String, ByteBuffer> contents) throws IOException {
+        Path state = root.resolve(FileNames.STATE);
+        CheckCopy copy = new CheckCopy(state, createOutside(root));
+        try {
+            Files.writeString(state.resolve(NOTE), copy.files.toString());
+            copy.shareWithGroup();
+            for (Map.Entry<String, ByteBuffer> file : contents.entrySet()) {
+                Path path = copy.files.resolve(FileNames.toPath(file.getKey()));
+                PrivateFiles.createDirectories(Objects.requireNonNull(path.getParent()));
+                PrivateFiles.create(path, file.getValue().duplicate());
+            }
+            return copy;
+        } catch (IOException failure) {
+            copy.close();
+            throw failure;
+        }
+    }
+
+    /** Tries several places, because a container's root file system is often read-only. */
+    private static Path createOutside(Path root) throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (String place : Stream.of(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"), "/dev/shm")
+                .filter(path -> path != null && !path.isEmpty())
+                .toList()) {
+            try {
+                Path parent = Path.of(place).toRealPath();
+                if (!parent.startsWith(root)) {
+                    return Files.createTempDirectory(parent, PREFIX);
+                }
+                problems.add(place + " is inside " + root);
+            } catch (IOException unusable) {
+                problems.add(FileErrors.describe(unusable));
+            }
+        }
+        throw new IOException("--check needs a temporary directory; set TMPDIR (" + String.join("; ", problems) + ")");
+    }
+
+    /** Gives the copy the group of the pulled files, because a check may run as the service's user. */
+    private void shareWithGroup() {
+        try {
+            Files.setAttribute(files, "unix:gid", Files.getAttribute(state, "unix:gid"));
+            Files.setAttribute(files, "unix:mode", GROUP_MODE);
+        } catch (IOException notAMember) {
+            // The copy stays private.
+        }
+    }
+
+    /** Deletes the copy of a process that was killed during its check. */
+    static void deleteAbandoned(Path state) throws IOException {
+        Path note = state.resolve(NOTE);
+        if (Files.exists(note)) {
+            Path files = Path.of(Files.readString(note).replace("\0", ""));
+            if (String.valueOf(files.getFileName()).startsWith(PREFIX)) {
+                new CheckCopy(state, files).close();
+            }
+            Files.deleteIfExists(note);
+        }
+    }
+
+    Path files() {
+        return files;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            var unused = PrivateFiles.deleteTree(files, path -> true);
+        } catch (IOException foreign) {
+            // The check has left files of another user. That must not block a change.
+        }
+        Files.deleteIfExists(state.resolve(NOTE));
+    }
+}

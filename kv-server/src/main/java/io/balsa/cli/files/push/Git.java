@@ -1,0 +1,76 @@
+package io.balsa.cli.files.push;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+
+/** Runs {@code git} to list the files below a directory. Their names are relative to it. */
+final class Git {
+    static final String DIRECTORY = ".git";
+
+    private Git() {}
+
+    static boolean isInRepository(Path directory) {
+        for (Path path = directory; path != null; path = path.getParent()) {
+            if (Files.exists(path.resolve(DIRECTORY))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the tracked files, including those of submodules. */
+    static Set<String> tracked(Path directory) throws IOException {
+        return list(directory, "--cached", "--recurse-submodules");
+    }
+
+    /** Returns the ignored files. An ignored repository appears as its name with a slash. */
+    static Set<String> ignored(Path directory) throws IOException {
+        return list(directory, "--others", "--ignored", "--exclude-standard");
+    }
+
+    private static Set<String> list(Path directory, String... options) throws IOException {
+        // The repository's configuration could name any program as its monitor.
+        List<String> command = new ArrayList<>(List.of("git", "-c", "core.fsmonitor=", "ls-files", "-z"));
+        command.addAll(List.of(options));
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        if (!builder.environment().containsKey("GIT_WORK_TREE")) {
+            // In a hook, these would make Git take the directory for the top of the working tree.
+            builder.environment().remove("GIT_DIR");
+            builder.environment().remove("GIT_INDEX_FILE");
+        }
+        Process git = builder.start();
+        try (InputStream output = git.getInputStream();
+                InputStream errors = git.getErrorStream()) {
+            git.getOutputStream().close();
+            FutureTask<byte[]> message = new FutureTask<>(errors::readAllBytes);
+            new Thread(message, "git-errors").start();
+            String names = new String(output.readAllBytes(), UTF_8);
+            if (git.waitFor() != 0) {
+                throw new IOException("git failed in " + directory + ": "
+                        + new String(message.get(), UTF_8).strip().replaceAll("\\s+", " "));
+            }
+            return Arrays.stream(names.split("\0", -1))
+                    .filter(name -> !name.isEmpty())
+                    .collect(Collectors.toSet());
+        } catch (ExecutionException unreadable) {
+            throw new IOException("git failed in " + directory, unreadable);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for git");
+        } finally {
+            git.destroy();
+        }
+    }
+}

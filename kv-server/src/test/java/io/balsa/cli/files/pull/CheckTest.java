@@ -1,0 +1,97 @@
+package io.balsa.cli.files.pull;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.files.SharedServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A check protects the installed files, and never blocks their repair. */
+@Tag("extended")
+final class CheckTest extends SharedServer {
+    @TempDir
+    Path outside;
+
+    private Run pull(String... options) {
+        return server.start("pull", directory, options);
+    }
+
+    @BeforeEach
+    void install() {
+        server.put("p/a", "good", "p/same", "same");
+        pull().exits(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "! grep -q typo $BALSA_DIR/a"})
+    void fixPassesACheckThatSecretlyReadsTheInstalledFiles(String reload) throws IOException {
+        Path script = Files.writeString(outside.resolve("check"), "! grep -q typo " + directory.resolve("a"));
+        String[] options = {"--check", "sh " + script, "--reload", reload};
+        long typo = server.put("p/a", "typo");
+        pull(options).exits(reload.equals("true") ? 0 : 7).prints("--to " + (typo - 1));
+        server.put("p/a", "fixed");
+        pull(options).exits(0).prints("switching anyway");
+        assertThat(directory.resolve("a")).hasContent("fixed");
+    }
+
+    @Test
+    void fixReplacesAnUncheckedVersionThatNamesTheDirectory() {
+        server.put("p/a", "typo", "p/main", directory + "/a");
+        pull().exits(0);
+        server.put("p/a", "fixed");
+        pull("--check", "! grep -q typo $(cat $BALSA_DIR/main)")
+                .exits(0)
+                .prints("'main' names " + directory + " by its absolute path");
+    }
+
+    @Test
+    void similarPathCausesNoWarning() {
+        server.put("p/a", directory + "2/a /other" + directory);
+        assertThat(pull("--check", "true").exits(0).err()).isEmpty();
+    }
+
+    @Test
+    void brokenCheckAdmitsNothing() {
+        server.put("p/a", "next");
+        pull("--check", "false").exits(3);
+        server.put("p/main", directory + "/a");
+        pull("--check", "true").exits(0);
+        server.put("p/a", "later");
+        pull("--check", "false").exits(3);
+    }
+
+    @Test
+    void workingCheckStillRejectsAfterAFailedReload() {
+        server.put("p/a", "next");
+        pull("--reload", "false").exits(7);
+        server.put("p/a", "typo");
+        pull("--check", "! grep -q typo $BALSA_DIR/a", "--reload", "true").exits(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void checkChangesOnlyACopyThatIsThenDeleted(boolean passes) throws IOException {
+        server.put("p/a", "next");
+        Path log = outside.resolve("log");
+        pull("--check", "cd $BALSA_DIR; pwd >>" + log + "; echo x | tee a same new; " + passes)
+                .exits(passes ? 0 : 3);
+        assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", passes ? "next" : "good", "same", "same"));
+        assertThat(Files.readAllLines(log)).isNotEmpty().allMatch(copy -> Files.notExists(Path.of(copy)));
+    }
+
+    @Test
+    void nextStartDeletesTheCopyOfAKilledCheck() throws IOException {
+        Path abandoned = CheckCopy.create(directory.toRealPath(), Map.of()).files();
+        pull().exits(0);
+        assertThat(abandoned).doesNotExist();
+    }
+}

@@ -1,0 +1,118 @@
+package io.balsa.cli.files.pull;
+
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.files.SharedServer;
+import io.balsa.client.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.WatchService;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What programs see that open, walk or watch a pulled directory. */
+@Tag("extended")
+@EnabledOnOs(OS.LINUX)
+final class LayoutTest extends SharedServer {
+    private Run pull(String... options) {
+        return server.start("pull", directory, options);
+    }
+
+    private static FileSet version(String content) {
+        return new FileSet("p/", 1, new TreeMap<>(Map.of("sub/a", KeyValue.of("p/sub/a", content, 1))));
+    }
+
+    @Test
+    void checkAndReloadFindOnlyTheInstalledVersion() throws IOException {
+        server.put("p/a", "old", "p/gone", "old", "p/same", "same");
+        pull().exits(0);
+        FileTime written = FileTime.fromMillis(1_000_000);
+        Files.setLastModifiedTime(directory.resolve("same"), written);
+        server.client.delete("p/gone");
+        server.put("p/a", "new");
+        String check = "[ $(cat " + directory + "/a) = new ] || ! grep -rx new " + directory;
+        pull("--grace", "300ms", "--check", check, "--reload", "! grep -rx old $BALSA_DIR")
+                .exits(0);
+        assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "new", "same", "same"));
+        assertThat(Files.getLastModifiedTime(directory.resolve("same"))).isEqualTo(written);
+    }
+
+    @Test
+    void replacedVersionStaysReadableAndSharesNoFile() throws IOException {
+        try (TargetDirectory target = TargetDirectory.open(directory, Duration.ofHours(1))) {
+            target.switchTo(version("1"));
+            Path resolved = directory.resolve("..data").toRealPath();
+            target.switchTo(version("1"));
+            assertThat(Files.getAttribute(directory.resolve("sub/a"), "unix:nlink"))
+                    .isEqualTo(1);
+            target.switchTo(version("2"));
+            target.cleanUp();
+            assertThat(resolved.resolve("sub/a")).hasContent("1");
+        }
+    }
+
+    @Test
+    void watchersAreNotifiedWhenTheOldVersionIsGone() throws Exception {
+        try (TargetDirectory target = TargetDirectory.open(directory, Duration.ZERO);
+                WatchService top = directory.getFileSystem().newWatchService();
+                WatchService sub = directory.getFileSystem().newWatchService()) {
+            target.switchTo(version("1"));
+            directory.resolve("sub").register(sub, ENTRY_DELETE);
+            target.switchTo(version("2"));
+            directory.register(top, ENTRY_CREATE);
+            target.cleanUp();
+            assertThat(sub.poll(1, TimeUnit.MINUTES)).isNotNull();
+            assertThat(top.poll(1, TimeUnit.MINUTES)).isNotNull();
+        }
+    }
+
+    @Test
+    void watchDeletesTheOldVersionWithoutAnotherEvent() throws IOException {
+        server.put("p/a", "1");
+        Run run = pull("--watch", "--grace", "300ms").prints("switched");
+        run.prints("revision " + server.put("p/a", "2") + " ");
+        assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "2"));
+    }
+
+    @Test
+    void takesOverTheLayoutOf070WithItsPendingReload() throws IOException {
+        write("..balsa/1/files/gone", "1");
+        write("..balsa/1/manifest", "a\0gone");
+        Path shared = write("..balsa/1/files/a", "same");
+        write("..balsa/2/manifest", "a");
+        Files.createLink(
+                Files.createDirectory(directory.resolve("..balsa/2/files")).resolve("a"), shared);
+        write("..balsa/3/files/a", "staged");
+        write("..balsa/reload-pending", "0123456789abcdef");
+        Files.createSymbolicLink(directory.resolve("..data"), Path.of("..balsa/2/files"));
+        Files.createSymbolicLink(directory.resolve("a"), Path.of("..data/a"));
+        server.put("p/a", "same");
+        pull("--reload", "false").exits(7);
+        assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "same"));
+        assertThat(directory.resolve("..balsa/2/files/a")).hasContent("same");
+        assertThat(Files.getAttribute(directory.resolve("a"), "unix:nlink")).isEqualTo(1);
+    }
+
+    @Test
+    void watchExitsWhenItsDirectoryIsReplaced(@TempDir Path parent) throws IOException {
+        Path host = parent.resolve("host");
+        server.put("p/a", "1");
+        Run run = server.start("pull", host, "--watch").prints("switched");
+        Files.move(host, parent.resolve("moved"));
+        server.start("pull", host).exits(0);
+        run.exits(4).prints("was deleted or replaced");
+        assertThat(host.resolve("a")).hasContent("1");
+    }
+}

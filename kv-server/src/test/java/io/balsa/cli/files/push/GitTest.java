@@ -1,0 +1,91 @@
+package io.balsa.cli.files.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.files.SharedServer;
+import io.balsa.client.ListQuery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code balsa push} in a subdirectory of a Git repository. */
+@Tag("extended")
+final class GitTest extends SharedServer {
+    private int shell(String script) throws IOException, InterruptedException {
+        return new ProcessBuilder("sh", "-ec", script)
+                .directory(directory.toFile())
+                .start()
+                .waitFor();
+    }
+
+    @BeforeEach
+    void createRepository() throws Exception {
+        assumeTrue(shell("git --version") == 0, "git is missing");
+        write(".gitignore", ".env\n");
+        write("config/sub/a", "1");
+        write("config/sub/.env", "secret");
+        Files.createSymbolicLink(directory.resolve("config/link"), Path.of("sub"));
+        assertThat(shell("git init -q; git add .")).isZero();
+        write("config/untracked", "2");
+    }
+
+    private Run push(String... options) {
+        return server.start("push", directory.resolve("config"), options);
+    }
+
+    private static List<String> keys() {
+        return server.client
+                .list(ListQuery.all())
+                .map(entry -> entry.key().toString())
+                .toList();
+    }
+
+    @Test
+    void ignoredFilesAreStoredButNamedAndNeverPrinted() {
+        Run run = push("--yes").exits(0);
+        assertThat(keys()).containsExactly("p/link/.env", "p/link/a", "p/sub/.env", "p/sub/a", "p/untracked");
+        assertThat(run.err().lines()).hasSize(2).allMatch(line -> line.matches(".*Git ignores .*/.env'.*"));
+        assertThat(run.out()).contains("+ 2").doesNotContain("secret");
+    }
+
+    @Test
+    void trackedPushesOnlyWhatGitTracksAndPrunesTheRestWithoutPrintingIt() {
+        push("--yes").exits(0);
+        Run run = push("--yes", "--tracked", "--prune").exits(0);
+        assertThat(keys()).containsExactly("p/link/a", "p/sub/a");
+        assertThat(run.err()).isEmpty();
+        assertThat(run.out()).contains("delete p/sub/.env").doesNotContain("secret");
+    }
+
+    @Test
+    void nestedRepositoryHasItsOwnRules() throws Exception {
+        write("config/nested/.gitignore", "key\n");
+        write("config/nested/key", "secret");
+        assertThat(shell("git init -q config/nested")).isZero();
+        assertThat(push("--dry-run")
+                        .exits(0)
+                        .prints("ignores the file for 'p/nested/key'")
+                        .out())
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void trackedLinkCannotPublishAnUntrackedFile() throws Exception {
+        assertThat(shell("ln -s sub/.env config/env; git add config/env")).isZero();
+        push("--yes", "--tracked").exits(4).prints("leads to a file that Git does not track");
+    }
+
+    @Test
+    void trackedRequiresARepository(@TempDir Path plain) throws IOException {
+        Files.writeString(plain.resolve("a"), "1");
+        server.start("push", plain, "--yes", "--tracked").exits(4).prints("git failed");
+        assertThat(keys()).isEmpty();
+    }
+}

@@ -1,0 +1,195 @@
+package io.balsa.cli.files.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.files.SharedServer;
+import io.balsa.cli.plan.Markers;
+import io.balsa.client.KeyValue;
+import io.balsa.client.ListQuery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes that need several transactions. */
+@Tag("extended")
+final class LargePushTest extends SharedServer {
+    /** Has more directories than one transaction can mark. */
+    private static final int FILES = 300;
+
+    @TempDir
+    Path host;
+
+    private long good;
+
+    @BeforeEach
+    void pushFirstVersion() throws IOException {
+        server.client.history().disable();
+        server.client.history().enable();
+        writeAll("1");
+        push().exits(0);
+        good = now();
+        writeAll("2");
+    }
+
+    private void writeAll(String content) throws IOException {
+        for (int i = 0; i < FILES; i++) {
+            write((i % 2 == 0 ? "flat/" + i : "deep/" + i + "/file"), content);
+        }
+    }
+
+    private Run push() {
+        return server.start("push", directory, "--yes", "--keys-only", "--prune");
+    }
+
+    private static long now() {
+        return server.client.history().pin().revision();
+    }
+
+    private static List<KeyValue> entries(String prefix, long revision) {
+        return server.client
+                .at(revision)
+                .list(ListQuery.prefix(prefix).withPageSize(1_000))
+                .toList();
+    }
+
+    private static Map<String, String> contents(List<KeyValue> entries) {
+        return entries.stream().collect(Collectors.toMap(entry -> entry.key().toString(), KeyValue::valueText));
+    }
+
+    /** Asserts that, at each revision, a reader of any directory sees a marker, the first state or the last. */
+    private static void assertNoReaderSawAMixSince(long start) {
+        long end = now();
+        assertThat(entries("p/", end)).noneMatch(entry -> Markers.isMarker(entry.key()));
+        for (String prefix : List.of("p/", "p/flat/", "p/deep/", "p/deep/99/")) {
+            for (long revision = start; revision <= end; revision++) {
+                List<KeyValue> seen = entries(prefix, revision);
+                if (seen.stream().noneMatch(entry -> Markers.isMarker(entry.key()))) {
+                    assertThat(contents(seen))
+                            .as("%s at %d", prefix, revision)
+                            .isIn(contents(entries(prefix, start)), contents(entries(prefix, end)));
+                }
+            }
+        }
+    }
+
+    /** Makes a push fail at its last file. */
+    private void interruptPush() throws IOException {
+        server.confirmAfter(() -> server.put("p/flat/98", "1"), "push", directory, "--keys-only")
+                .exits(3)
+                .prints("the push is incomplete");
+    }
+
+    @Test
+    void readersSeeAllOfAPushOrNone() throws IOException {
+        Files.delete(directory.resolve("flat/98"));
+        Run pull = server.start(
+                        "pull", host, "--watch", "--reload", "cat $BALSA_DIR/flat/* | tr -s 12 >>$BALSA_DIR/log")
+                .prints("switched to revision " + good);
+        Run push = server.start("push", directory, "--yes", "--prune", "-o", "json")
+                .exits(0);
+        assertThat(push.out())
+                .endsWith("\"transactions\":" + (now() - good) + ",\"applied\":true,\"revision\":" + now()
+                        + ",\"undoRevision\":" + good + "}\n");
+        assertNoReaderSawAMixSince(good);
+        pull.prints("switched to revision " + now() + " (299 files)");
+        assertThat(host.resolve("log")).hasContent("12");
+    }
+
+    @Test
+    void interruptedPushBlocksReadersUntilItIsRepeated() throws IOException {
+        interruptPush();
+        for (String prefix : List.of("p", "p/flat", "p/deep/99")) {
+            server.start("pull", host, "--prefix", prefix).exits(3).prints("a push or rollback of 'p/' is incomplete");
+        }
+        server.start("push", directory, "--yes").exits(0);
+        assertNoReaderSawAMixSince(good);
+        assertThat(contents(entries("p/", now())).values()).hasSize(FILES).containsOnly("2");
+    }
+
+    @Test
+    void markersAloneAreAChange() throws IOException {
+        writeAll("1");
+        server.put("p/flat" + Markers.SUFFIX, "p/");
+        push().exits(0).prints("pushed 0 changes");
+        assertNoReaderSawAMixSince(good);
+    }
+
+    @Test
+    void partialPushDoesNotPublishAnInterruptedOne(@TempDir Path other) throws IOException {
+        interruptPush();
+        Files.writeString(other.resolve("a"), "1");
+        server.start("push", other, "--yes").exits(4).prints("which this push would publish");
+        server.start("push", other, "--yes", "--prune", "--prefix", "p/flat")
+                .exits(4)
+                .prints("'p/' is incomplete");
+        server.start("push", other, "--yes", "--prune").exits(0);
+        assertNoReaderSawAMixSince(good);
+    }
+
+    @Test
+    void concurrentPushesNeverMix(@TempDir Path other) throws IOException {
+        for (int i = 0; i < FILES; i++) {
+            Files.writeString(other.resolve("other" + i), "3");
+        }
+        server.confirmAfter(() -> push().exits(0), "push", other, "--prune")
+                .exits(3)
+                .prints("nothing was pushed");
+        assertNoReaderSawAMixSince(good);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackIsWholeAndSkipsIncompleteRevisions(boolean wasInterrupted) throws IOException {
+        if (wasInterrupted) {
+            interruptPush();
+        } else {
+            push().exits(0);
+        }
+        long bad = now();
+        server.rollBack("p/", bad - 1).exits(0).prints("using revision");
+        assertNoReaderSawAMixSince(bad);
+        assertThat(contents(entries("p/", now()))).isEqualTo(contents(entries("p/", good)));
+    }
+
+    @Test
+    void rollbackMarksOnlyPrefixesThatHoldFiles() throws IOException {
+        push().exits(0);
+        long start = now();
+        server.rollBack("p/deep/", good).exits(0).prints("use --files");
+        assertThat(now()).isEqualTo(start + 2);
+        server.rollBack("p/deep/", start, "--files").exits(0);
+        assertNoReaderSawAMixSince(start + 2);
+    }
+
+    @Test
+    @Tag("slow")
+    void largestTreeReplacesAnotherOne(@TempDir Path first, @TempDir Path second) throws IOException {
+        for (Path tree : List.of(first, second)) {
+            for (int i = 0; i < 10_000; i++) {
+                Path parent = Files.createDirectories(tree.resolve((tree.equals(first) ? "z" : "a") + i % 200));
+                Files.write(parent.resolve("f" + i), new byte[(32 << 20) / 10_000]);
+            }
+            server.start("push", tree, "--yes", "--prune", "--keys-only").exits(0);
+        }
+        Files.writeString(second.resolve("a0/f0"), "changed");
+        server.start("push", second, "--yes", "--prune", "-o", "json").exits(0).prints("\"transactions\":1,");
+        server.start("pull", host).exits(0).prints("(10000 files)");
+        assertThat(host.resolve("a0/f0")).hasContent("changed");
+        Files.writeString(second.resolve("extra"), "");
+        assertThat(server.start("push", second, "--yes")
+                        .exits(4)
+                        .prints("10000 files and 32 MiB")
+                        .out())
+                .isEmpty();
+    }
+}
