@@ -57,6 +57,11 @@ def pushes(count, files):
         yield run(f"push {source} --prefix {count} --yes", "pushed 1 change")
 
 
+def first_pushes(count):
+    for number in range(RUNS):
+        yield run(f"push source{count} --prefix copy{count}-{number} --prune --yes --keys-only", f"pushed {count} changes")
+
+
 def delay_millis(count, events, file):
     """Returns the time from a change's arrival in a plain HTTP watch until the file has it."""
     value = content()
@@ -89,12 +94,12 @@ def follow(count):
 
 def main():
     fill(20_000)  # Also warms up the servers.
-    print("| Files | Push of one change | First pull | Median delay | Longest delay | Memory of `--watch` |")
-    print("|--:|--:|--:|--:|--:|--:|")
-    for count in (100, 1_000):
+    print("| Files | First push | Push of one change | First pull | Median delay | Longest delay | Memory of `--watch` |")
+    print("|--:|--:|--:|--:|--:|--:|--:|")
+    for count in (100, 1_000, 10_000):
         push = summary(pushes(count, fill(count)))
         pull = summary(run(f"pull new{count}-{number} --prefix {count}", "switched") for number in range(RUNS))
-        print(f"| {count:,} | {push} | {pull} | {follow(count)} |", flush=True)
+        print(f"| {count:,} | {summary(first_pushes(count))} | {push} | {pull} | {follow(count)} |", flush=True)
     rejection = summary(run("pull rejected --prefix 20000", "too large") for _ in range(RUNS))
     print(f"\nRejecting a prefix of 20,000 files: {rejection}")
 
