@@ -183,11 +183,7 @@ public final class PullCommand implements Callable<Integer> {
         long retrySeconds = 1;
         String reported = null;
         while (!interruption.isInterrupted()) {
-            if (target.isLost()) {
-                // A new directory would lack the owner and mode that the service needs, and would not wait for the
-                // lock.
-                throw new IOException(target.root() + " was deleted or replaced; start the pull again");
-            }
+            target.requireNotLost();
             try {
                 Puller.Result result = puller.step();
                 boolean hasEvent = awaitGrace(target);

@@ -179,7 +179,8 @@ final class StoredVersion {
     }
 
     /**
-     * Deletes the files, except for foreign ones and the directories that contain them. Returns false if only those were left.
+     * Deletes the files, except for foreign ones and the directories that contain them. Returns whether a program may have
+     * seen them, which includes an earlier deletion that was interrupted.
      */
     boolean deleteFiles() throws IOException {
         boolean isSealed = isSealed(home);
@@ -188,7 +189,7 @@ final class StoredVersion {
                         path -> !isSealed
                                 || path.equals(files)
                                 || paths.contains(path.subpath(files.getNameCount(), path.getNameCount())))
-                || Files.notExists(files);
+                || (isSealed && Files.notExists(files));
     }
 
     /** Deletes the rest, unless foreign files remain. */

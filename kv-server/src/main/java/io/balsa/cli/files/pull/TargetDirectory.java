@@ -125,6 +125,13 @@ final class TargetDirectory implements AutoCloseable {
         }
     }
 
+    /** Throws rather than create the directory again, without the owner and mode that the service needs. */
+    void requireNotLost() throws IOException {
+        if (isLost()) {
+            throw new IOException(root + " was deleted or replaced; start the pull again");
+        }
+    }
+
     private @Nullable Path linkedVersion() throws IOException {
         Path link = root.resolve(DATA);
         if (Files.notExists(link, NOFOLLOW_LINKS)) {
@@ -174,6 +181,7 @@ final class TargetDirectory implements AutoCloseable {
 
     /** Writes the files and switches to them. Even after a failure, {@link #current} is the version in use. */
     void switchTo(FileSet wanted) throws IOException {
+        requireNotLost();
         NavigableSet<Long> numbers = numbers();
         long number = Math.max(currentNumber(), numbers.isEmpty() ? 0 : numbers.last()) + 1;
         StoredVersion next = new StoredVersion(home(number), wanted.files().keySet());
@@ -266,7 +274,7 @@ final class TargetDirectory implements AutoCloseable {
         for (long number : numbers()) {
             if (number != currentNumber() && !retired.containsKey(home(number))) {
                 StoredVersion version = StoredVersion.read(home(number));
-                if (version.deleteFiles() && (number < currentNumber() || StoredVersion.isSealed(home(number)))) {
+                if (version.deleteFiles()) {
                     announce();
                 }
                 version.deleteHome();

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the files to push. It follows the links that stay inside the directory. */
 final class SourceDirectory extends SimpleFileVisitor<Path> {
     private static final int KEY_BYTES_MAX = io.balsa.kv.Key.BYTES_MAX;
+    private static final String EXCLUDE = "; --exclude can leave it out";
 
     private final Path root;
     private final FilePrefix prefix;
@@ -144,7 +145,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
         }
         if (!attributes.isRegularFile()) {
             throw new IOException(
-                    file + (attributes.isSymbolicLink() ? " is a broken link" : " is not a regular file"));
+                    file + (attributes.isSymbolicLink() ? " is a broken link" : " is not a regular file") + EXCLUDE);
         }
         String name = FileNames.of(root, file);
         String realName = FileNames.of(root, realPath(file));
@@ -161,7 +162,8 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
             content = in.readNBytes(KeyService.VALUE_BYTES_MAX + 1);
         }
         if (content.length > KeyService.VALUE_BYTES_MAX) {
-            throw new IOException(file + " is too large: the limit is " + (KeyService.VALUE_BYTES_MAX >> 20) + " MiB");
+            throw new IOException(
+                    file + " is too large: the limit is " + (KeyService.VALUE_BYTES_MAX >> 20) + " MiB" + EXCLUDE);
         }
         limit.add(content.length);
         files.put(key, new KeyValue(key, ByteBuffer.wrap(content), 0, 0, 0));
@@ -200,7 +202,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
     private Path realPath(Path path) throws IOException {
         Path target = path.toRealPath();
         if (!target.startsWith(root)) {
-            throw new IOException("the link " + path + " leads outside the directory");
+            throw new IOException("the link " + path + " leads outside the directory" + EXCLUDE);
         }
         for (Path segment : root.relativize(target)) {
             if (segment.toString().equalsIgnoreCase(Git.DIRECTORY)) {
