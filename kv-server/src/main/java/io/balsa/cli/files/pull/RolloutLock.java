@@ -106,7 +106,7 @@ final class RolloutLock implements AutoCloseable {
     private CompletableFuture<Held> joinQueue(FileSet files) {
         lock.holder()
                 .ifPresent(other -> report.accept("waiting for the lock " + lock.name() + ", held by " + other.value()
-                        + "; if its reload of revision " + files.revision() + " has failed, " + REPAIR + ", "
+                        + "; if revision " + files.revision() + " does not work there, " + REPAIR + ", "
                         + files.remedies()));
         requestedAtNanos = System.nanoTime();
         CompletableFuture<Held> queued = lock.acquireAsync(YEAR);
