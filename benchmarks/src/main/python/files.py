@@ -82,7 +82,7 @@ def follow(count):
     try:
         delays = []
         with urlopen(f"{URL}/v1/watch?prefix={count}/", timeout=TIMEOUT_SECONDS) as events:
-            for _ in range(CHANGES):
+            for _ in range(CHANGES if count < 10_000 else 10):
                 pull.stdout.readline()  # The previous switch is complete.
                 delays.append(delay_millis(count, events, Path(f"watched{count}/0/0.conf")))
         peak_kib = int(Path(f"/proc/{pull.pid}/status").read_text().split("VmHWM:")[1].split()[0])
