@@ -13,6 +13,9 @@ updates:
       - { dependency-name: 'org.apache.maven.plugins:maven-source-plugin', versions: ['[3.5.0,)'] }
       - { dependency-name: 'org.apache.maven.plugins:maven-surefire-plugin', versions: ['[3.7.0,)'] }
       - { dependency-name: 'org.apache.maven.plugins:maven-failsafe-plugin', versions: ['[3.7.0,)'] }
+      - { dependency-name: 'org.jspecify:*' }
+      - { dependency-name: 'org.springframework.boot:spring-boot-starter' }
+      - { dependency-name: 'com.github.ulisesbocchio:*', versions: ['[4.0.0,4.0.4]'] }
     groups:
       # These must be updated together; see docs/internals/dependencies.md.
       network:
