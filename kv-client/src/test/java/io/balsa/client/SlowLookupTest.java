@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import org.jspecify.annotations.Nullable;
+import io.balsa.client.internal.net.ExpectedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,14 +35,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
 final class SlowLookupTest {
+    private static final String HOST = "balsa.invalid";
     private static final String OLD = "127.0.0.2";
     private static final String NEW = "127.0.0.3";
     private static final String BRIEF = "127.0.0.4";
     private static final String UNKNOWN = "";
     private static final Response FROM_CLUSTER = from("ours");
 
+    private static final ExpectedCluster OURS = new ExpectedCluster() {
+        @Override
+        public String uuid() {
+            return "ours";
+        }
+
+        @Override
+        public @Nullable String check(Endpoint server, String actualUuid, boolean hasLeader) {
+            return actualUuid.equals(uuid()) ? null : "another cluster";
+        }
+    };
+
     private final List<FakeServer> servers = new ArrayList<>();
     private final List<String> connections = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<String> stuck = new CompletableFuture<>();
+    private volatile boolean isFirstLookupStuck;
     private volatile CompletableFuture<String> dns = CompletableFuture.completedFuture(BRIEF);
     private final HttpTransport transport = new NettyTransport(
             "test",
@@ -79,6 +96,7 @@ final class SlowLookupTest {
     @AfterEach
     void close() {
         dns.complete(UNKNOWN);
+        stuck.complete(UNKNOWN);
         transport.close();
         servers.forEach(FakeServer::close);
     }
@@ -88,7 +106,7 @@ final class SlowLookupTest {
     }
 
     private InetAddress[] resolve(String host) throws UnknownHostException {
-        String address = dns.join();
+        String address = (isFirstLookupStuck && host.equals(HOST) ? stuck : dns).join();
         if (address.equals(UNKNOWN)) {
             throw new UnknownHostException(host);
         }
@@ -103,9 +121,9 @@ final class SlowLookupTest {
 
     private CompletableFuture<HttpTransport.Reply> put() {
         HttpTransport.Exchange exchange = transport.open(
-                Endpoint.parse("http://balsa.invalid:" + port),
+                Endpoint.parse("http://" + HOST + ":" + port),
                 new HttpTransport.Request(
-                        "PUT", "/k", Map.of("Authorization", "Bearer secret"), HttpTransport.Request.NO_BODY));
+                        "PUT", "/k", Map.of("Authorization", "Bearer secret"), HttpTransport.Request.NO_BODY).expecting(OURS));
         exchange.start();
         return exchange.reply();
     }
@@ -192,6 +210,14 @@ final class SlowLookupTest {
         response.complete(FROM_CLUSTER);
 
         assertThat(reply.join().status()).isEqualTo(200);
-        assertThat(connections).containsOnlyOnce("http://balsa.invalid:" + port);
+        assertThat(connections).containsOnlyOnce("http://" + HOST + ":" + port);
+    }
+
+    @Test
+    void secondLookupOvertakesOneThatIsStuck() throws IOException {
+        serve(NEW, FROM_CLUSTER);
+        isFirstLookupStuck = true;
+        dns.complete(NEW);
+        assertThat(put().join().status()).isEqualTo(200);
     }
 }

@@ -115,6 +115,9 @@ final class ConnectionPool {
             if ((isRejected || mismatch != null) && channel.remoteAddress() instanceof InetSocketAddress server) {
                 connector.addresses().wrongCluster(server.getAddress());
             }
+            if (!isRejected && mismatch == null && !actual.equals(ExpectedCluster.NONE)) {
+                connector.addresses().servedBy(actual);
+            }
             // A 503 has no data, and may prove that a write was not applied.
             if (isRejected || (mismatch != null && head.status().code() != 503)) {
                 return new TransportException(
@@ -124,7 +127,6 @@ final class ConnectionPool {
             }
         }
         if (head.headers().contains("Raft-Node")) {
-            connector.addresses().servedBy(actual);
             onResponse.accept(head.headers());
         }
         return null;

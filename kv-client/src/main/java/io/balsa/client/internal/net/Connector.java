@@ -172,7 +172,7 @@ final class Connector {
         }
 
         private void fallBack() {
-            if (!hasFallenBack) {
+            if (!hasFallenBack && !addresses.lastResolved().isEmpty()) {
                 hasFallenBack = true;
                 unfinishedLists++;
                 tryNext(new Candidates(addresses.lastResolved().iterator(), false));
@@ -192,7 +192,7 @@ final class Connector {
             if (isConnected) {
                 return;
             }
-            if (left.isListed && !hasBypassedCache && !caller.isCancelled()) {
+            if (!hasBypassedCache && !caller.isCancelled()) {
                 lookUp(true);
             } else if (--unfinishedLists == 0) {
                 caller.notConnected(reason(failure), failure);

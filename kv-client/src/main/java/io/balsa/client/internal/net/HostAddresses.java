@@ -31,11 +31,11 @@ final class HostAddresses {
         return current != null && isRecent && !isUnlisted(current) ? List.of(current) : List.of();
     }
 
-    void servedBy(@Nullable String uuid) {
+    void servedBy(String uuid) {
         cluster = uuid;
     }
 
-    /** Returns whether a response comes from Balsa, and from the same cluster as before. */
+    /** Returns whether a response comes from Balsa, and from the same cluster as any earlier one. */
     boolean isSameCluster(HttpHeaders response) {
         String known = cluster;
         return response.contains("Raft-Node") && (known == null || known.equals(response.get(ExpectedCluster.HEADER)));
