@@ -91,22 +91,25 @@ public final class CallComparison {
             }
         });
         printCounts("this build", current);
+        Map<String, String> lost = new LinkedHashMap<>();
+        open.stream().filter(row -> row.contains("/none/")).forEach(row -> lost.put(row, "without a fault"));
         for (var release : releases.entrySet()) {
             Map<String, Result> earlier = run(release.getValue(), open);
             printCounts(release.getKey(), earlier);
-            current.forEach((row, result) -> {
-                Result before = earlier.get(row);
-                if (before != null && before.kind() == Result.Kind.EXPECTED) {
-                    open.remove(row);
-                    violations.add(
-                            "FAILED " + row + " has a result only with " + release.getKey() + ": " + result.detail());
+            earlier.forEach((row, result) -> {
+                if (result.kind() == Result.Kind.EXPECTED) {
+                    lost.putIfAbsent(row, "unlike " + release.getKey());
                 }
             });
         }
-        open.stream()
-                .filter(row -> row.contains("/none/"))
-                .forEach(
-                        row -> violations.add("FAILED " + row + " has no result without a fault: " + current.get(row)));
+        // The releases ran far fewer rows at once. This build gets the same load before a timeout counts against it.
+        run(jar, List.copyOf(lost.keySet())).forEach((row, result) -> {
+            if (result.kind() == Result.Kind.EXPECTED) {
+                System.out.println(row + " had no result only under the full load: " + current.get(row));
+            } else {
+                violations.add("FAILED " + row + " has no result, " + lost.get(row) + ": " + result.detail());
+            }
+        });
     }
 
     @SuppressWarnings("unchecked")
