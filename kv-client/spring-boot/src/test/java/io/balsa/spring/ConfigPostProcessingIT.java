@@ -169,6 +169,26 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aPostProcessorThatActsOnlyOnceKeepsItsPrecedence() throws Exception {
+        files.push("application-default.yml", "region: south");
+        AtomicBoolean isDone = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> {
+            if (!isDone.getAndSet(true)) {
+                environment
+                        .getPropertySources()
+                        .addAfter("random", new MapPropertySource("own", Map.of("region", "north")));
+            }
+        };
+        try (Instance instance = files.start()) {
+            for (String file : List.of("region: south\nhost: db1", "region: west")) {
+                files.push("application-default.yml", file);
+                files.nextEvent();
+                assertThat(instance.resolve("${region}")).isEqualTo("north");
+            }
+        }
+    }
+
+    @Test
     void aCopyThatCannotBeRepeatedRejectsTheChange() {
         files.push("application.yml", "host: db1");
         try (Instance instance = files.start()) {

@@ -77,11 +77,14 @@ final class Replay {
         }
         List<String> order = new ArrayList<>(output.keySet());
         // A source that stays only for values that the files do not cause keeps its position.
-        derived.forEach((name, source) -> {
-            if (source != null && !order.contains(name)) {
-                order.add(name);
+        int position = 0;
+        for (String name : live.keySet()) {
+            if (order.contains(name)) {
+                position = order.indexOf(name) + 1;
+            } else if (results.containsKey(name) || derived.get(name) != null) {
+                order.add(position++, name);
             }
-        });
+        }
         return new ImportedSources.Plan(next, order, results, derived, keepsWrappers);
     }
 
@@ -197,7 +200,8 @@ final class Replay {
             now.forEach((property, value) -> {
                 boolean isUnaffected = Objects.equals(before.get(property), after.get(property));
                 boolean isRandom = !Objects.equals(before.get(property), again.get(property));
-                if ((isUnaffected || isRandom) && !changed.contains(property)) {
+                boolean isUnrepeatable = !before.containsKey(property) && !after.containsKey(property);
+                if (isUnrepeatable || ((isUnaffected || isRandom) && !changed.contains(property))) {
                     result.put(property, value);
                 }
             });
