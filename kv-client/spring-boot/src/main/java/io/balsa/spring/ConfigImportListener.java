@@ -8,7 +8,7 @@ import io.balsa.spring.internal.config.PostProcessors;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.SpringApplication;
@@ -38,7 +38,7 @@ final class ConfigImportListener implements SmartApplicationListener {
             ApplicationContextInitializedEvent.class,
             ApplicationFailedEvent.class);
 
-    private final AtomicBoolean isStarting = new AtomicBoolean();
+    private final AtomicReference<@Nullable ApplicationStartingEvent> starting = new AtomicReference<>();
     private volatile @Nullable PostProcessors processors;
     private volatile @Nullable ConfigImportLifecycle lifecycle;
 
@@ -57,8 +57,8 @@ final class ConfigImportListener implements SmartApplicationListener {
     public void onApplicationEvent(ApplicationEvent event) {
         PostProcessors running = processors;
         ConfigImportLifecycle added = lifecycle;
-        if (event instanceof ApplicationStartingEvent) {
-            isStarting.set(true);
+        if (event instanceof ApplicationStartingEvent start) {
+            starting.set(start);
             processors = null;
             lifecycle = null;
         } else if (event instanceof ApplicationEnvironmentPreparedEvent && running != null) {
@@ -72,10 +72,11 @@ final class ConfigImportListener implements SmartApplicationListener {
 
     /** Adds the imported files to the environment, once for each start of the application. */
     void load(ConfigurableEnvironment environment, SpringApplication application) {
-        if (!isStarting.getAndSet(false)) {
+        ApplicationStartingEvent start = starting.getAndSet(null);
+        if (start == null) {
             return;
         }
-        PostProcessors running = new PostProcessors(application, environment);
+        PostProcessors running = new PostProcessors(application, environment, start);
         processors = running;
         if (isEnabled(environment) && ConfigImport.isRequested(environment)) {
             // A later post-processor may provide or decrypt the client's settings.

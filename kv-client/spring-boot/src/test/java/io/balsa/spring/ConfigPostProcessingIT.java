@@ -4,6 +4,7 @@ import static io.balsa.spring.ConfigFiles.details;
 import static io.balsa.spring.Instance.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -185,6 +187,19 @@ class ConfigPostProcessingIT {
                 files.nextEvent();
                 assertThat(instance.resolve("${region}")).isEqualTo("north");
             }
+        }
+    }
+
+    @Test
+    void aPostProcessorMayTakeTheClientsSettingsFromTheBootstrapRegistry() throws Exception {
+        assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action =
+                environment -> add(environment, "own", Map.of("balsa.endpoints", OwnPostProcessor.Boot4.lookUp("url")));
+        try (Instance instance = files.start("url=" + cluster.url("n1"), "balsa.endpoints=invalid")) {
+            files.push("application.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host}")).isEqualTo("db2");
         }
     }
 

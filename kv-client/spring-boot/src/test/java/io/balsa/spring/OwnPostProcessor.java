@@ -1,8 +1,12 @@
 package io.balsa.spring;
 
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -29,8 +33,27 @@ class OwnPostProcessor implements Ordered {
     }
 
     static final class Boot4 extends OwnPostProcessor implements EnvironmentPostProcessor {
+        /** The bootstrap registry of the running action. */
+        private static volatile @Nullable ConfigurableBootstrapContext registry;
+
+        private final ConfigurableBootstrapContext own;
+
+        Boot4(ConfigurableBootstrapContext own) {
+            this.own = own;
+        }
+
+        /** Reads a property through an object that Spring Boot has registered, and one that each run registers. */
+        static String lookUp(String name) {
+            ConfigurableBootstrapContext current = Objects.requireNonNull(registry);
+            Binder binder = Objects.requireNonNull(current.get(Binder.class));
+            current.register(
+                    String.class, unused -> binder.bind(name, String.class).get());
+            return Objects.requireNonNull(current.get(String.class));
+        }
+
         @Override
         public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            registry = own;
             action.accept(environment);
         }
     }

@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.config;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.DeferredLogs;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -53,6 +55,7 @@ public final class PostProcessors {
 
     private final SpringApplication application;
     private final ConfigurableEnvironment environment;
+    private final @Nullable ApplicationStartingEvent starting;
     private final Set<String> added = ConcurrentHashMap.newKeySet();
     private volatile Set<String> inputs;
     private volatile Map<String, PropertySource<?>> previewed = Map.of();
@@ -63,8 +66,13 @@ public final class PostProcessors {
      *
      * @param application the starting application
      * @param environment its environment, when the {@link Hook} runs
+     * @param starting the event that has its bootstrap registry, or null in a refresh
      */
-    public PostProcessors(SpringApplication application, ConfigurableEnvironment environment) {
+    public PostProcessors(
+            SpringApplication application,
+            ConfigurableEnvironment environment,
+            @Nullable ApplicationStartingEvent starting) {
+        this.starting = starting;
         this.application = application;
         this.environment = environment;
         inputs = byName(environment).keySet();
@@ -229,8 +237,7 @@ public final class PostProcessors {
     private List<Object> create() {
         boolean isBoot4 = Libraries.has("org.springframework.boot.EnvironmentPostProcessor");
         Class<?> factories = bootClass((isBoot4 ? "support" : "env") + ".EnvironmentPostProcessorsFactory");
-        Object registry =
-                BeanUtils.instantiateClass(bootClass((isBoot4 ? "bootstrap." : "") + "DefaultBootstrapContext"));
+        Object registry = registry(isBoot4 ? "bootstrap." : "");
         Object factory = call(factories, null, "fromSpringFactories", application.getClassLoader());
         Object all = call(factories, factory, "getEnvironmentPostProcessors", new DeferredLogs(), registry);
         return ((List<?>) Objects.requireNonNull(all))
@@ -239,6 +246,23 @@ public final class PostProcessors {
                         .dropWhile(processor -> !(processor instanceof ConfigDataEnvironmentPostProcessor))
                         .skip(1)
                         .toList();
+    }
+
+    /** Returns a bootstrap registry that shows the application's objects, but keeps new ones to itself. */
+    private Object registry(String subpackage) {
+        Object own = BeanUtils.instantiateClass(bootClass(subpackage + "DefaultBootstrapContext"));
+        if (starting == null) {
+            return own;
+        }
+        Object real = call(ApplicationStartingEvent.class, starting, "getBootstrapContext");
+        Class<?> type = bootClass(subpackage + "ConfigurableBootstrapContext");
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            boolean isInherited = !method.getName().startsWith("register")
+                    && arguments != null
+                    && arguments[0] instanceof Class<?> wanted
+                    && Boolean.FALSE.equals(call(own.getClass(), own, "isRegistered", wanted));
+            return ReflectionUtils.invokeMethod(method, isInherited ? real : own, arguments);
+        });
     }
 
     private static Class<?> bootClass(String name) {

@@ -57,7 +57,7 @@ public final class RefreshLink {
     public static void addRunningImports(ConfigurableEnvironment environment, @Nullable SpringApplication application) {
         List<ImportedSources> running = imports(environment);
         PostProcessors processors =
-                running.isEmpty() || application == null ? null : new PostProcessors(application, environment);
+                running.isEmpty() || application == null ? null : new PostProcessors(application, environment, null);
         running.forEach(imported -> imported.share(environment.getPropertySources()));
         if (processors != null) {
             processors.imported();
