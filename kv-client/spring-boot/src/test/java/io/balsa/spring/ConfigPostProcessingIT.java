@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -200,6 +201,37 @@ class ConfigPostProcessingIT {
             files.push("application.yml", "host: db2");
             files.nextEvent();
             assertThat(instance.resolve("${host}")).isEqualTo("db2");
+        }
+    }
+
+    @Test
+    void aChangeArrivesOnceAPostProcessorWorksAgain() throws Exception {
+        files.push("application.yml", "host: db1");
+        try (Instance instance = files.start()) {
+            OwnPostProcessor.action = environment -> {
+                throw new IllegalStateException("its server is unreachable");
+            };
+            long revision = files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("fails in"));
+            OwnPostProcessor.reset();
+            assertThat(files.nextEvent().revision()).isEqualTo(revision);
+            assertThat(instance.resolve("${host}")).isEqualTo("db2");
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
+    void aRetryDoesNotUndoALaterChange() throws Exception {
+        files.push("application.yml", "host: db1");
+        try (Instance instance = files.start()) {
+            OwnPostProcessor.action = environment -> environment.getRequiredProperty("port");
+            files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("fails in"));
+            files.push("application.yml", "host: db3\nport: 1");
+            files.nextEvent();
+            OwnPostProcessor.reset();
+            assertThat(files.events.poll(2, TimeUnit.SECONDS)).isNull();
+            assertThat(instance.resolve("${host}")).isEqualTo("db3");
         }
     }
 

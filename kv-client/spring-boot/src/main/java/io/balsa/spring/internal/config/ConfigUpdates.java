@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,6 +26,8 @@ public final class ConfigUpdates {
     private static final Log LOG = LogFactory.getLog(ConfigUpdates.class);
     /** Bounded, because a listener may be waiting for the shutdown, as in {@code System.exit}. */
     private static final long STOP_SECONDS = 10;
+
+    private static final long RETRY_SECONDS_MAX = 60;
 
     /** The application's part in an update. */
     public interface Target {
@@ -47,18 +50,19 @@ public final class ConfigUpdates {
     private final FileWatch watch;
     private final ImportedFiles files;
     private final ImportedSources sources;
-    private final Executor thread;
+    private final ScheduledExecutorService thread;
     private final CreationGate gate = new CreationGate();
     private final AtomicBoolean isQueued = new AtomicBoolean();
     private final ReentrantLock updating = new ReentrantLock();
     private volatile boolean isStopped;
     private volatile @Nullable String rejection;
     private volatile @Nullable String refreshFailure;
+    private @Nullable Future<?> retry;
     private boolean isOutageLogged;
     private boolean isIncompleteLogged;
     private boolean isRestrictionLogged;
 
-    ConfigUpdates(FileWatch watch, ImportedFiles files, ImportedSources sources, Executor thread) {
+    ConfigUpdates(FileWatch watch, ImportedFiles files, ImportedSources sources, ScheduledExecutorService thread) {
         this.watch = watch;
         this.files = files;
         this.sources = sources;
@@ -157,23 +161,38 @@ public final class ConfigUpdates {
 
     private void update(Update update) {
         isQueued.set(false);
+        whileUpdating(() -> {
+            logWatch();
+            watch.takeChanged().ifPresent(snapshot -> apply(snapshot, update, 0));
+        });
+    }
+
+    private void whileUpdating(Runnable step) {
         updating.lock();
         try {
-            attempt(() -> {
-                logWatch();
-                watch.takeChanged().ifPresent(snapshot -> apply(snapshot, update));
-            });
+            attempt(step);
         } finally {
             updating.unlock();
         }
     }
 
-    private void apply(FileWatch.Snapshot snapshot, Update update) {
+    /** @param waited the seconds since the previous attempt with this snapshot, or 0 */
+    private void apply(FileWatch.Snapshot snapshot, Update update, long waited) {
+        if (retry != null) {
+            retry.cancel(false);
+        }
         try {
             update.apply(files.parse(snapshot, sources.version()));
         } catch (UnusableConfigException unusable) {
-            LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
+            if (waited == 0) {
+                LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
+            }
             rejection = unusable.getMessage();
+            if (unusable instanceof UnusableConfigException.InPostProcessor) {
+                long pause = Math.min(2 * waited + 1, RETRY_SECONDS_MAX);
+                retry = thread.schedule(
+                        () -> whileUpdating(() -> apply(snapshot, update, pause)), pause, TimeUnit.SECONDS);
+            }
         }
     }
 

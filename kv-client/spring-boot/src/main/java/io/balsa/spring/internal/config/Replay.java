@@ -122,8 +122,8 @@ final class Replay {
             // One that fails with any files cannot be repeated, so its first result stays.
             if (!processors.hasFailedWithoutFiles(processor)
                     || !control.get().failures.containsKey(processor)) {
-                throw new UnusableConfigException("revision " + version.revision() + " fails in " + processor + ": "
-                        + new RedactedException(failure).getMessage());
+                throw new UnusableConfigException.InPostProcessor("revision " + version.revision() + " fails in "
+                        + processor + ": " + new RedactedException(failure).getMessage());
             }
         });
     }
