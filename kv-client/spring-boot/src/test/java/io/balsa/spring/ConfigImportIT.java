@@ -210,6 +210,11 @@ class ConfigImportIT {
             files.push("orders.yml", "host: db2");
             files.nextEvent();
             assertThat(instance.resolve("${host}:${port:none}")).isEqualTo("db2:none");
+            assertThat(warnings.messages)
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .contains("Not importing " + files.key("application.yml"));
         }
     }
 

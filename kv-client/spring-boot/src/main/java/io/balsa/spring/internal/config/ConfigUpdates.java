@@ -71,7 +71,7 @@ public final class ConfigUpdates {
 
     void start(ConfigurableApplicationContext context, Replay replay, Target target) {
         Update update = new Update(context, replay, target);
-        logFallbacks(List.of());
+        logFallbacks(null);
         watch.subscribe(() -> {
             if (!isQueued.getAndSet(true)) {
                 thread.execute(() -> update(update));
@@ -114,7 +114,7 @@ public final class ConfigUpdates {
                 }
             }
             rejection = null;
-            logFallbacks(previous.fallbacks());
+            logFallbacks(previous);
             if (!names.isEmpty()) {
                 LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
                         + names.size());
@@ -221,11 +221,15 @@ public final class ConfigUpdates {
                 .orElse(null);
     }
 
-    private void logFallbacks(List<String> logged) {
+    private void logFallbacks(@Nullable Version logged) {
         sources.version().fallbacks().stream()
-                .filter(key -> !logged.contains(key))
+                .filter(key -> logged == null || !logged.fallbacks().contains(key))
                 .forEach(key -> LOG.warn("Importing " + key + ", because its prefix has no file that"
                         + " spring.config.name selects. Such a file would replace it; to keep it, import it by name"));
+        sources.version().replaced().stream()
+                .filter(key -> logged == null || !logged.replaced().contains(key))
+                .forEach(key -> LOG.warn("Not importing " + key + ", because spring.config.name selects another file"
+                        + " under its prefix. To import both, add 'application' to spring.config.name"));
     }
 
     /** Returns whether a value explains a failure, as opposed to a passing cause such as an unreachable database. */

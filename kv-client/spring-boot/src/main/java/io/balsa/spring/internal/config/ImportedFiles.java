@@ -141,7 +141,9 @@ final class ImportedFiles {
             }
             documents.add(ofSlot);
         });
-        return new Version(snapshot.revision(), List.copyOf(found), fallbacks, documents);
+        List<String> replaced =
+                existing.stream().filter(key -> !found.contains(key)).sorted().toList();
+        return new Version(snapshot.revision(), List.copyOf(found), fallbacks, replaced, documents);
     }
 
     private boolean isReplaced(Location.File file, Set<String> existing) {

@@ -67,7 +67,7 @@ final class ImportedSources {
         this.slots = new ArrayList<>(slots);
         Map<String, List<PropertySource<?>>> none = new LinkedHashMap<>();
         slots.forEach(slot -> none.put(slot.name(), List.of()));
-        Version empty = new Version(0, List.of(), List.of(), Collections.nCopies(slots.size(), List.of()));
+        Version empty = new Version(0, List.of(), List.of(), List.of(), Collections.nCopies(slots.size(), List.of()));
         current = new State(new Generation(0, empty, none), Map.of());
     }
 
@@ -160,7 +160,7 @@ final class ImportedSources {
         List<String> files = Stream.concat(own.files().stream(), other.version().files().stream())
                 .distinct()
                 .toList();
-        Version both = new Version(own.revision(), files, own.fallbacks(), documents);
+        Version both = new Version(own.revision(), files, own.fallbacks(), own.replaced(), documents);
         current = new State(new Generation(generation().number(), both, sources), Map.of());
         recordInstalled();
         other.owner = this;

@@ -14,10 +14,15 @@ import org.springframework.core.env.EnumerablePropertySource;
  *
  * @param files the keys of the files, highest precedence first
  * @param fallbacks those of the files that {@code spring.config.name} does not select
+ * @param replaced the keys of the {@code application} files that are left out for those that it selects
  * @param documents the active documents of each slot, both with the highest precedence first
  */
 record Version(
-        long revision, List<String> files, List<String> fallbacks, List<List<EnumerablePropertySource<?>>> documents) {
+        long revision,
+        List<String> files,
+        List<String> fallbacks,
+        List<String> replaced,
+        List<List<EnumerablePropertySource<?>>> documents) {
     /** Returns the names of the properties that were added, changed, moved to another document or removed. */
     Set<String> changesSince(Version previous) {
         Map<String, Map<String, String>> before = previous.definitions();

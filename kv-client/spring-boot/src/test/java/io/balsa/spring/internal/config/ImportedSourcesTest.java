@@ -65,6 +65,7 @@ final class ImportedSourcesTest {
                 1,
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of(
                         List.of(new MapPropertySource("profile", profile)),
                         List.of(new MapPropertySource("base", base)))));
