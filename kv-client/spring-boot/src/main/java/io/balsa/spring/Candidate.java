@@ -85,6 +85,7 @@ final class Candidate {
                         + "': they outlasted balsa.election.shutdown-grace-period"));
             }
             election.close();
+            background.flush();
         };
         return CompletableFuture.runAsync(resign, task -> {
             Thread thread = new Thread(task, "balsa-election-stop-" + name);

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +162,33 @@ class ElectionsIT {
                 log.detachAppender(blocked);
                 log.setLevel(null);
             }
+        }
+    }
+
+    @Test
+    void shutdownWaitsForTheLastLinesOfASlowLog() throws Exception {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        Logger log = (Logger) LoggerFactory.getLogger(Candidate.class);
+        AppenderBase<ILoggingEvent> slow = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, 500, TimeUnit.MILLISECONDS)
+                        .join();
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        try {
+            try (Instance instance = start(List.of(), new Jobs.Quick())) {
+                instance.nextEvent(LeadershipGainedEvent.class);
+                slow.start();
+                log.setLevel(Level.INFO);
+                log.addAppender(slow);
+            }
+            assertThat(lines).anyMatch(line -> line.startsWith("No longer the leader"));
+        } finally {
+            log.detachAppender(slow);
+            log.setLevel(null);
         }
     }
 
