@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
+import io.balsa.spring.internal.config.PostProcessors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -232,6 +233,22 @@ class ConfigPostProcessingIT {
             OwnPostProcessor.reset();
             assertThat(files.events.poll(2, TimeUnit.SECONDS)).isNull();
             assertThat(instance.resolve("${host}")).isEqualTo("db3");
+        }
+    }
+
+    @Test
+    void aPostProcessorThatFailsOnEveryCopyKeepsItsFirstResult() throws Exception {
+        files.push("application.yml", "region: south");
+        OwnPostProcessor.action = environment -> {
+            if (PostProcessors.isTrial(environment)) {
+                throw new IllegalStateException("not the application's environment");
+            }
+            add(environment, "own", Map.of("region", "north"));
+        };
+        try (Instance instance = files.start()) {
+            files.push("application.yml", "region: west\nhost: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host} ${region}")).isEqualTo("db2 north");
         }
     }
 
