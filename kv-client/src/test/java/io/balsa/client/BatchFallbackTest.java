@@ -122,4 +122,14 @@ final class BatchFallbackTest {
             puts.subList(1, 3).forEach(put -> BatchFixture.failure(UnknownOutcomeException.class, put));
         }
     }
+
+    /** Callers such as the release of a lock retry only an unknown outcome. */
+    @Test
+    void singleWriteHasAnUnknownOutcomeAfterAProxysSizeLimit() {
+        try (ScriptedCalls client = ScriptedCalls.warm(false)) {
+            CompletableFuture<PutResult> put = client.put("k");
+            client.next("/v1/kv/k").respond(Response.html(413));
+            BatchFixture.failure(UnknownOutcomeException.class, put);
+        }
+    }
 }

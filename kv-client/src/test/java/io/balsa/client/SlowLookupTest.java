@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.jspecify.annotations.Nullable;
 import io.balsa.client.internal.net.ExpectedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,10 +59,14 @@ final class SlowLookupTest {
     private final List<String> connections = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> stuck = new CompletableFuture<>();
     private volatile boolean isFirstLookupStuck;
-    private volatile CompletableFuture<String> dns = CompletableFuture.completedFuture(BRIEF);
-    private final HttpTransport transport = new NettyTransport(
+    private volatile CompletableFuture<String> dns = new CompletableFuture<>();
+    private HttpTransport transport = transport(true);
+    private int port;
+
+    private HttpTransport transport(boolean hasToken) {
+        return new NettyTransport(
             "test",
-            new Tls(TlsFiles.NONE, new PlaintextPolicy(List.of(), false)),
+            new Tls(TlsFiles.NONE, new PlaintextPolicy(List.of(), hasToken)),
             Duration.ofSeconds(30),
             1,
             this::resolve,
@@ -79,10 +84,12 @@ final class SlowLookupTest {
                 @Override
                 public void disconnected(Endpoint server) {}
             });
-    private final int port;
+    }
 
     /** The last connection went to another address, because the client would reuse a recent one without a lookup. */
-    SlowLookupTest() throws IOException {
+    @BeforeEach
+    void learnTheOldAddress() throws IOException {
+        dns = CompletableFuture.completedFuture(BRIEF);
         try (FakeServer first =
                 new FakeServer(request -> FROM_CLUSTER.with("Connection", "close"), new InetSocketAddress(BRIEF, 0))) {
             port = first.port();
@@ -218,6 +225,16 @@ final class SlowLookupTest {
         serve(NEW, FROM_CLUSTER);
         isFirstLookupStuck = true;
         dns.complete(NEW);
+        assertThat(put().join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void clientWithoutATokenNeedsNoProofAfterAFailedLookup() throws IOException {
+        transport.close();
+        transport = transport(false);
+        learnTheOldAddress();
+        serve(OLD, Response.json(200, "{}"));
+        dns.complete(UNKNOWN);
         assertThat(put().join().status()).isEqualTo(200);
     }
 }

@@ -162,13 +162,23 @@ final class Connector {
                     .whenCompleteAsync(
                             (found, unknown) -> {
                                 slow.cancel(false);
-                                if (found == null) {
-                                    failure = failure == null ? unknown : failure;
-                                    fallBack();
+                                if (found != null) {
+                                    tryNext(Candidates.listed(addresses.resolved(found)));
+                                } else {
+                                    lookupFailed(unknown);
                                 }
-                                tryNext(Candidates.listed(found == null ? List.of() : addresses.resolved(found)));
                             },
                             loop);
+        }
+
+        /** No better address is coming, so only a token is a reason to distrust the previous ones. */
+        private void lookupFailed(Throwable unknown) {
+            failure = failure == null ? unknown : failure;
+            boolean hasToken = tls.plainText().hasToken();
+            if (hasToken) {
+                fallBack();
+            }
+            tryNext(Candidates.listed(hasToken ? List.of() : addresses.lastResolved()));
         }
 
         private void fallBack() {
