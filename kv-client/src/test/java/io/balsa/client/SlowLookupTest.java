@@ -1,14 +1,12 @@
 package io.balsa.client;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.jspecify.annotations.Nullable;
-import io.balsa.client.internal.net.ExpectedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.internal.net.ConnectionListener;
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.ExpectedCluster;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.NettyTransport;
 import io.balsa.client.internal.net.PlaintextPolicy;
@@ -24,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -65,25 +65,25 @@ final class SlowLookupTest {
 
     private HttpTransport transport(boolean hasToken) {
         return new NettyTransport(
-            "test",
-            new Tls(TlsFiles.NONE, new PlaintextPolicy(List.of(), hasToken)),
-            Duration.ofSeconds(30),
-            1,
-            this::resolve,
-            new ConnectionListener() {
-                @Override
-                public boolean isEmpty() {
-                    return false;
-                }
+                "test",
+                new Tls(TlsFiles.NONE, new PlaintextPolicy(List.of(), hasToken)),
+                Duration.ofSeconds(30),
+                1,
+                this::resolve,
+                new ConnectionListener() {
+                    @Override
+                    public boolean isEmpty() {
+                        return false;
+                    }
 
-                @Override
-                public void connected(Endpoint server) {
-                    connections.add(server.toString());
-                }
+                    @Override
+                    public void connected(Endpoint server) {
+                        connections.add(server.toString());
+                    }
 
-                @Override
-                public void disconnected(Endpoint server) {}
-            });
+                    @Override
+                    public void disconnected(Endpoint server) {}
+                });
     }
 
     /** The last connection went to another address, because the client would reuse a recent one without a lookup. */
@@ -130,7 +130,8 @@ final class SlowLookupTest {
         HttpTransport.Exchange exchange = transport.open(
                 Endpoint.parse("http://" + HOST + ":" + port),
                 new HttpTransport.Request(
-                        "PUT", "/k", Map.of("Authorization", "Bearer secret"), HttpTransport.Request.NO_BODY).expecting(OURS));
+                                "PUT", "/k", Map.of("Authorization", "Bearer secret"), HttpTransport.Request.NO_BODY)
+                        .expecting(OURS));
         exchange.start();
         return exchange.reply();
     }

@@ -1,7 +1,7 @@
 package io.balsa.tools.compatibility.calls;
 
+import static io.balsa.tools.compatibility.calls.Scenario.call;
 import static io.balsa.tools.compatibility.calls.Scenario.exclusive;
-import static io.balsa.tools.compatibility.calls.Scenario.of;
 
 import io.balsa.client.Key;
 import io.balsa.client.NewMember;
@@ -17,30 +17,30 @@ final class ClusterScenarios {
 
     static List<Scenario> status() {
         return List.of(
-                of(
+                call(
                         "status",
                         "n1",
                         f -> f.either(() -> f.client.status(f.url), () -> f.client.statusAsync(f.url))
                                 .id()),
-                of(
+                call(
                         "cluster",
                         1,
                         f -> f.either(() -> f.client.cluster(), () -> f.client.clusterAsync())
                                 .members()
                                 .size()),
-                of(
+                call(
                         "elections",
                         1,
                         f -> f.either(() -> f.client.elections(10), () -> f.client.electionsAsync(10))
                                 .elections()
                                 .size()),
-                of(
+                call(
                         "election",
                         1,
                         f -> f.either(() -> f.client.election(1), () -> f.client.electionAsync(1))
                                 .elections()
                                 .size()),
-                of(
+                call(
                         "election-of-unknown-term",
                         "not_found",
                         f -> f.either(() -> f.client.election(1_000), () -> f.client.electionAsync(1_000))),
@@ -84,24 +84,24 @@ final class ClusterScenarios {
                     f.client.access().disable();
                     return f.peer.access().whoAmI().enabled();
                 }),
-                of(
+                call(
                         "who-am-i",
                         "admin",
                         f -> String.valueOf(f.client.access().whoAmI().user())),
-                of("new-token", true, f -> {
+                call("new-token", true, f -> {
                     f.peer.access().putUser(f.name, List.of());
                     return f.client.access().newToken(f.name).user().equals(f.name);
                 }),
-                of(
+                call(
                         "new-token-of-unknown-user",
                         "user_not_found",
                         f -> f.client.access().newToken(f.name)),
-                of("tokens", 1, f -> {
+                call("tokens", 1, f -> {
                     f.peer.access().putUser(f.name, List.of());
                     f.peer.access().newToken(f.name);
                     return f.client.access().tokens(f.name).size();
                 }),
-                of("delete-token", true, f -> {
+                call("delete-token", true, f -> {
                     f.peer.access().putUser(f.name, List.of());
                     return f.client
                             .access()
@@ -112,7 +112,7 @@ final class ClusterScenarios {
 
     static List<Scenario> rolesAndUsers() {
         return List.of(
-                of(
+                call(
                         "put-role",
                         1,
                         f -> f.client
@@ -120,20 +120,20 @@ final class ClusterScenarios {
                                 .putRole(Role.named(f.name).with(f.name, Right.READ))
                                 .grants()
                                 .size()),
-                of("roles", false, f -> {
+                call("roles", false, f -> {
                     f.peer.access().putRole(Role.named(f.name));
                     return f.client.access().roles().isEmpty();
                 }),
-                of("delete-role", true, f -> {
+                call("delete-role", true, f -> {
                     f.peer.access().putRole(Role.named(f.name));
                     return f.client.access().deleteRole(f.name);
                 }),
-                of("delete-role-in-use", "role_in_use", f -> {
+                call("delete-role-in-use", "role_in_use", f -> {
                     f.peer.access().putRole(Role.named(f.name));
                     f.peer.access().putUser(f.name, List.of(f.name));
                     return f.client.access().deleteRole(f.name);
                 }),
-                of(
+                call(
                         "put-user",
                         0,
                         f -> f.client
@@ -141,21 +141,21 @@ final class ClusterScenarios {
                                 .putUser(f.name, List.of())
                                 .roles()
                                 .size()),
-                of(
+                call(
                         "put-user-with-unknown-role",
                         "role_not_found",
                         f -> f.client.access().putUser(f.name, List.of(f.name))),
-                of("users", false, f -> f.client.access().users().isEmpty()),
-                of("delete-user", true, f -> {
+                call("users", false, f -> f.client.access().users().isEmpty()),
+                call("delete-user", true, f -> {
                     f.peer.access().putUser(f.name, List.of());
                     return f.client.access().deleteUser(f.name);
                 }),
-                of("delete-unknown-user", false, f -> f.client.access().deleteUser(f.name)));
+                call("delete-unknown-user", false, f -> f.client.access().deleteUser(f.name)));
     }
 
     static List<Scenario> pastReads() {
         return List.of(
-                of("past-get", 1, f -> {
+                call("past-get", 1, f -> {
                     f.peer.put(f.present, "2");
                     return f.either(
                                     () -> f.client.at(f.revision).get(f.present),
@@ -163,7 +163,7 @@ final class ClusterScenarios {
                             .orElseThrow()
                             .valueText();
                 }),
-                of(
+                call(
                         "past-list-page",
                         1,
                         f -> f.either(
@@ -171,22 +171,22 @@ final class ClusterScenarios {
                                         () -> f.client.at(f.revision).listPageAsync(f.listing()))
                                 .items()
                                 .size()),
-                of(
+                call(
                         "past-list",
                         1,
                         f -> f.client.at(f.revision).list(f.listing()).count()),
-                of(
+                call(
                         "past-count",
                         1,
                         f -> f.either(
                                         () -> f.client.at(f.revision).count(f.listing()),
                                         () -> f.client.at(f.revision).countAsync(f.listing()))
                                 .keys()),
-                of("versions", 2, f -> {
+                call("versions", 2, f -> {
                     f.peer.put(f.present, "2");
                     return f.client.history().versions(f.present).count();
                 }),
-                of("versions-page", 2, f -> {
+                call("versions-page", 2, f -> {
                     f.peer.put(f.present, "2");
                     return f.either(
                                     () -> f.client.history().versionsPage(Key.of(f.present), 10, null),
@@ -194,7 +194,7 @@ final class ClusterScenarios {
                             .items()
                             .size();
                 }),
-                of("timed-versions-page", 2, f -> {
+                call("timed-versions-page", 2, f -> {
                     f.peer.put(f.present, "2");
                     return f.client
                             .history()
@@ -202,12 +202,12 @@ final class ClusterScenarios {
                             .items()
                             .size();
                 }),
-                of("pin", true, f -> f.client.history().pin().revision() >= f.revision),
-                of(
+                call("pin", true, f -> f.client.history().pin().revision() >= f.revision),
+                call(
                         "revision-at-time",
                         true,
                         f -> f.client.history().at(Instant.now()).revision() > 0),
-                of(
+                call(
                         "time-of-revision",
                         true,
                         f -> f.client.history().timeOf(f.revision).isPresent()));
@@ -215,7 +215,7 @@ final class ClusterScenarios {
 
     static List<Scenario> history() {
         return List.of(
-                of(
+                call(
                         "history-status",
                         true,
                         f -> f.either(

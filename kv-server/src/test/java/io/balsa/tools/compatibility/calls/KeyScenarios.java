@@ -2,7 +2,7 @@ package io.balsa.tools.compatibility.calls;
 
 import static io.balsa.tools.compatibility.calls.Fixture.TTL;
 import static io.balsa.tools.compatibility.calls.Fixture.WAIT;
-import static io.balsa.tools.compatibility.calls.Scenario.of;
+import static io.balsa.tools.compatibility.calls.Scenario.call;
 
 import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
@@ -21,60 +21,60 @@ final class KeyScenarios {
 
     static List<Scenario> writes() {
         return List.of(
-                of(
+                call(
                         "put-new",
                         1,
                         f -> f.either(
                                         () -> f.client.put(f.absent, "2", f.write()),
                                         () -> f.client.putAsync(f.absent, "2", f.write()))
                                 .version()),
-                of(
+                call(
                         "put-existing",
                         2,
                         f -> f.either(
                                         () -> f.client.put(f.present, "2", f.write()),
                                         () -> f.client.putAsync(f.present, "2", f.write()))
                                 .version()),
-                of(
+                call(
                         "create-new",
                         1,
                         f -> f.either(
                                         () -> f.client.create(f.absent, "2", f.write()),
                                         () -> f.client.createAsync(f.absent, "2", f.write()))
                                 .version()),
-                of(
+                call(
                         "create-existing",
                         "precondition_failed",
                         f -> f.either(
                                 () -> f.client.create(f.present, "2", f.write()),
                                 () -> f.client.createAsync(f.present, "2", f.write()))),
-                of(
+                call(
                         "update-existing",
                         2,
                         f -> f.either(
                                         () -> f.client.update(f.present, "2", f.write()),
                                         () -> f.client.updateAsync(f.present, "2", f.write()))
                                 .version()),
-                of(
+                call(
                         "update-absent",
                         "precondition_failed",
                         f -> f.either(
                                 () -> f.client.update(f.absent, "2", f.write()),
                                 () -> f.client.updateAsync(f.absent, "2", f.write()))),
-                of(
+                call(
                         "compare-and-set",
                         2,
                         f -> f.either(
                                         () -> f.client.compareAndSet(f.present, "2", f.revision, f.write()),
                                         () -> f.client.compareAndSetAsync(f.present, "2", f.revision, f.write()))
                                 .version()),
-                of(
+                call(
                         "compare-and-set-stale",
                         "precondition_failed",
                         f -> f.either(
                                 () -> f.client.compareAndSet(f.present, "2", f.revision + 1, f.write()),
                                 () -> f.client.compareAndSetAsync(f.present, "2", f.revision + 1, f.write()))),
-                of("append", 1, f -> {
+                call("append", 1, f -> {
                     f.either(
                             () -> f.client.append(f.absent + "/", "2", f.write()),
                             () -> f.client.appendAsync(f.absent + "/", "2", f.write()));
@@ -84,27 +84,27 @@ final class KeyScenarios {
 
     static List<Scenario> guardedWrites() {
         return List.of(
-                of("put-with-ttl", 1, f -> {
+                call("put-with-ttl", 1, f -> {
                     CallOption[] options = f.write(CallOption.ttl(TTL));
                     return f.either(
                                     () -> f.client.put(f.absent, "2", options),
                                     () -> f.client.putAsync(f.absent, "2", options))
                             .version();
                 }),
-                of("put-with-lease", 1, f -> {
+                call("put-with-lease", 1, f -> {
                     CallOption[] options = f.write(CallOption.lease(f.liveLease()));
                     return f.either(
                                     () -> f.client.put(f.absent, "2", options),
                                     () -> f.client.putAsync(f.absent, "2", options))
                             .version();
                 }),
-                of("put-with-ended-lease", "lease_not_found", f -> {
+                call("put-with-ended-lease", "lease_not_found", f -> {
                     CallOption[] options = f.write(CallOption.lease(f.endedLease()));
                     return f.either(
                             () -> f.client.put(f.absent, "2", options),
                             () -> f.client.putAsync(f.absent, "2", options));
                 }),
-                of("put-with-fence", 1, f -> {
+                call("put-with-fence", 1, f -> {
                     CallOption[] options =
                             f.write(CallOption.fence(f.name, f.heldByPeer().fence()));
                     return f.either(
@@ -112,7 +112,7 @@ final class KeyScenarios {
                                     () -> f.client.putAsync(f.absent, "2", options))
                             .version();
                 }),
-                of("put-with-lost-fence", "fence_lost", f -> {
+                call("put-with-lost-fence", "fence_lost", f -> {
                     CallOption[] options = f.write(CallOption.fence(f.name, f.formerFence()));
                     return f.either(
                             () -> f.client.put(f.absent, "2", options),
@@ -122,21 +122,21 @@ final class KeyScenarios {
 
     static List<Scenario> deletes() {
         return List.of(
-                of(
+                call(
                         "delete-existing",
                         true,
                         f -> f.either(
                                 () -> f.client.delete(f.present, f.write()),
                                 () -> f.client.deleteAsync(f.present, f.write()))),
-                of(
+                call(
                         "delete-absent",
                         false,
                         f -> f.either(
                                 () -> f.client.delete(f.absent, f.write()),
                                 () -> f.client.deleteAsync(f.absent, f.write()))),
-                of("delete-if", true, f -> deleteIf(f, f.revision)),
-                of("delete-if-stale", "precondition_failed", f -> deleteIf(f, f.revision + 1)),
-                of(
+                call("delete-if", true, f -> deleteIf(f, f.revision)),
+                call("delete-if-stale", "precondition_failed", f -> deleteIf(f, f.revision + 1)),
+                call(
                         "delete-prefix",
                         1,
                         f -> f.either(
@@ -146,29 +146,29 @@ final class KeyScenarios {
 
     static List<Scenario> transactions() {
         return List.of(
-                of("commit", 2, f -> {
+                call("commit", 2, f -> {
                     Txn txn = Txn.when(Txn.present(f.present)).then(Txn.increment(f.present, 1));
                     return f.either(() -> f.client.commit(txn, f.write()), () -> f.client.commitAsync(txn, f.write()))
                             .number(0);
                 }),
-                of("commit-otherwise", false, f -> {
+                call("commit-otherwise", false, f -> {
                     Txn txn = Txn.when(Txn.absent(f.present)).then(Txn.delete(f.present));
                     return f.either(() -> f.client.commit(txn, f.write()), () -> f.client.commitAsync(txn, f.write()))
                             .succeeded();
                 }),
-                of(
+                call(
                         "counter-add",
                         2,
                         f -> f.either(
                                 () -> f.client.counter(f.present).add(1, f.write()),
                                 () -> f.client.counter(f.present).addAsync(1, f.write()))),
-                of("counter-add-to-text", "not_a_number", f -> {
+                call("counter-add-to-text", "not_a_number", f -> {
                     f.peer.put(f.present, "text");
                     return f.either(
                             () -> f.client.counter(f.present).add(1, f.write()),
                             () -> f.client.counter(f.present).addAsync(1, f.write()));
                 }),
-                of(
+                call(
                         "counter-get",
                         1,
                         f -> f.either(
@@ -178,44 +178,44 @@ final class KeyScenarios {
 
     static List<Scenario> reads() {
         return List.of(
-                of(
+                call(
                         "get-existing",
                         1,
                         f -> f.either(() -> f.client.get(f.present), () -> f.client.getAsync(f.present))
                                 .orElseThrow()
                                 .valueText()),
-                of(
+                call(
                         "get-absent",
                         true,
                         f -> f.either(() -> f.client.get(f.absent), () -> f.client.getAsync(f.absent))
                                 .isEmpty()),
-                of("refresh-unchanged", 1, f -> {
+                call("refresh-unchanged", 1, f -> {
                     KeyValue old = f.peer.get(f.present).orElseThrow();
                     return f.either(() -> f.client.refresh(old), () -> f.client.refreshAsync(old))
                             .orElseThrow()
                             .valueText();
                 }),
-                of("refresh-changed", 2, f -> {
+                call("refresh-changed", 2, f -> {
                     KeyValue old = f.peer.get(f.present).orElseThrow();
                     f.peer.put(f.present, "2");
                     return f.either(() -> f.client.refresh(old), () -> f.client.refreshAsync(old))
                             .orElseThrow()
                             .valueText();
                 }),
-                of("refresh-deleted", true, f -> {
+                call("refresh-deleted", true, f -> {
                     KeyValue old = f.peer.get(f.present).orElseThrow();
                     f.peer.delete(f.present);
                     return f.either(() -> f.client.refresh(old), () -> f.client.refreshAsync(old))
                             .isEmpty();
                 }),
-                of(
+                call(
                         "list-page",
                         1,
                         f -> f.either(() -> f.client.listPage(f.listing()), () -> f.client.listPageAsync(f.listing()))
                                 .items()
                                 .size()),
-                of("list", 1, f -> f.client.list(f.listing()).count()),
-                of(
+                call("list", 1, f -> f.client.list(f.listing()).count()),
+                call(
                         "count",
                         1,
                         f -> f.either(() -> f.client.count(f.listing()), () -> f.client.countAsync(f.listing()))
@@ -224,7 +224,7 @@ final class KeyScenarios {
 
     static List<Scenario> typed() {
         return List.of(
-                of(
+                call(
                         "typed-get",
                         1,
                         f -> f.either(
@@ -232,7 +232,7 @@ final class KeyScenarios {
                                         () -> f.typed().getAsync(f.present))
                                 .orElseThrow()
                                 .value()),
-                of("typed-refresh", 1, f -> {
+                call("typed-refresh", 1, f -> {
                     TypedValue<String> old = f.typedByPeer();
                     return f.either(
                                     () -> f.typed().refresh(old),
@@ -240,33 +240,33 @@ final class KeyScenarios {
                             .orElseThrow()
                             .value();
                 }),
-                of(
+                call(
                         "typed-put",
                         2,
                         f -> f.either(
                                         () -> f.typed().put(f.present, "2", f.write()),
                                         () -> f.typed().putAsync(f.present, "2", f.write()))
                                 .version()),
-                of(
+                call(
                         "typed-create",
                         1,
                         f -> f.either(
                                         () -> f.typed().create(f.absent, "2", f.write()),
                                         () -> f.typed().createAsync(f.absent, "2", f.write()))
                                 .version()),
-                of("typed-compare-and-set", 2, f -> {
+                call("typed-compare-and-set", 2, f -> {
                     TypedValue<String> old = f.typedByPeer();
                     return f.either(
                                     () -> f.typed().compareAndSet(old, "2", f.write()),
                                     () -> f.typed().compareAndSetAsync(old, "2", f.write()))
                             .version();
                 }),
-                of("typed-list", 1, f -> f.typed().list(f.listing()).count()));
+                call("typed-list", 1, f -> f.typed().list(f.listing()).count()));
     }
 
     static List<Scenario> watches() {
         return List.of(
-                of("watch", 1, f -> {
+                call("watch", 1, f -> {
                     WatchListener listener =
                             changes -> f.events.add(changes.changes().size());
                     f.either(
@@ -274,19 +274,19 @@ final class KeyScenarios {
                             () -> f.client.watchAsync(f.watched(), listener));
                     return f.nextEvent();
                 }),
-                of("typed-watch", 1, f -> {
+                call("typed-watch", 1, f -> {
                     TypedListener<String> listener = (revision, changes) -> f.events.add(changes.size());
                     f.either(
                             () -> f.typed().watch(f.watched(), listener),
                             () -> f.typed().watchAsync(f.watched(), listener));
                     return f.nextEvent();
                 }),
-                of("cached", 2, f -> {
+                call("cached", 2, f -> {
                     CachedPrefix cache = f.either(() -> f.client.cached(f.name), () -> f.client.cachedAsync(f.name));
                     cache.await(f.peer.put(f.present, "2").modRevision(), WAIT);
                     return cache.get(f.present).orElseThrow().valueText();
                 }),
-                of("typed-cached", 2, f -> {
+                call("typed-cached", 2, f -> {
                     TypedCache<String> cache = f.either(
                             () -> f.typed().cached(f.name), () -> f.typed().cachedAsync(f.name));
                     cache.await(f.peer.put(f.present, "2").modRevision(), WAIT);

@@ -3,7 +3,7 @@ package io.balsa.tools.compatibility.calls;
 import static io.balsa.tools.compatibility.calls.Fixture.TTL;
 import static io.balsa.tools.compatibility.calls.Fixture.WAIT;
 import static io.balsa.tools.compatibility.calls.Fixture.eventually;
-import static io.balsa.tools.compatibility.calls.Scenario.of;
+import static io.balsa.tools.compatibility.calls.Scenario.call;
 import static io.balsa.tools.compatibility.calls.Scenario.prepared;
 
 import io.balsa.client.CallOption;
@@ -20,41 +20,41 @@ final class LockScenarios {
 
     static List<Scenario> leases() {
         return List.of(
-                of(
+                call(
                         "lease",
                         true,
                         f -> f.either(() -> f.client.lease(TTL), () -> f.client.leaseAsync(TTL))
                                 .isAlive()),
-                of("keep-alive", true, f -> {
+                call("keep-alive", true, f -> {
                     long lease = f.liveLease();
                     return f.either(() -> f.client.keepAlive(lease), () -> f.client.keepAliveAsync(lease))
                             .isAlive();
                 }),
-                of("keep-alive-ended", "lease_not_found", f -> {
+                call("keep-alive-ended", "lease_not_found", f -> {
                     long lease = f.endedLease();
                     return f.either(() -> f.client.keepAlive(lease), () -> f.client.keepAliveAsync(lease));
                 }),
-                of("lease-info", TTL, f -> {
+                call("lease-info", TTL, f -> {
                     long lease = f.liveLease();
                     return f.either(() -> f.client.leaseInfo(lease), () -> f.client.leaseInfoAsync(lease))
                             .ttl();
                 }),
-                of("lease-info-ended", "lease_not_found", f -> {
+                call("lease-info-ended", "lease_not_found", f -> {
                     long lease = f.endedLease();
                     return f.either(() -> f.client.leaseInfo(lease), () -> f.client.leaseInfoAsync(lease));
                 }),
-                of("list-leases", false, f -> {
+                call("list-leases", false, f -> {
                     f.liveLease();
                     return f.either(() -> f.client.listLeases(null), () -> f.client.listLeasesAsync(null))
                             .items()
                             .isEmpty();
                 }),
-                of("end-lease", 1, f -> {
+                call("end-lease", 1, f -> {
                     long lease = f.liveLease();
                     f.peer.put(f.absent, "", CallOption.lease(lease));
                     return f.either(() -> f.client.endLease(lease), () -> f.client.endLeaseAsync(lease));
                 }),
-                of("end-lease-ended", "lease_not_found", f -> {
+                call("end-lease-ended", "lease_not_found", f -> {
                     long lease = f.endedLease();
                     return f.either(() -> f.client.endLease(lease), () -> f.client.endLeaseAsync(lease));
                 }),
@@ -70,26 +70,26 @@ final class LockScenarios {
 
     static List<Scenario> locks() {
         return List.of(
-                of(
+                call(
                         "acquire-free",
                         true,
                         f -> f.either(
                                         () -> f.lock().acquire(WAIT),
                                         () -> f.lock().acquireAsync(WAIT))
                                 .isAlive()),
-                of("acquire-held", "lock_held", f -> {
+                call("acquire-held", "lock_held", f -> {
                     f.heldByPeer();
                     return f.either(
                             () -> f.lock().acquire(Duration.ZERO),
                             () -> f.lock().acquireAsync(Duration.ZERO));
                 }),
-                of("acquire-after-release", true, f -> {
+                call("acquire-after-release", true, f -> {
                     f.peerGivesWayToAWaiter();
                     return f.either(() -> f.lock().acquire(WAIT), () -> f.lock().acquireAsync(WAIT))
                             .isAlive();
                 }),
-                of("try-acquire-free", true, f -> f.lock().tryAcquire().isPresent()),
-                of("try-acquire-held", false, f -> {
+                call("try-acquire-free", true, f -> f.lock().tryAcquire().isPresent()),
+                call("try-acquire-held", false, f -> {
                     f.heldByPeer();
                     return f.lock().tryAcquire().isPresent();
                 }),
@@ -112,34 +112,34 @@ final class LockScenarios {
 
     static List<Scenario> lockQueries() {
         return List.of(
-                of("holder", "peer", f -> {
+                call("holder", "peer", f -> {
                     f.heldByPeer();
                     return f.either(() -> f.lock().holder(), () -> f.lock().holderAsync())
                             .orElseThrow()
                             .value();
                 }),
-                of(
+                call(
                         "holder-of-free-lock",
                         true,
                         f -> f.either(() -> f.lock().holder(), () -> f.lock().holderAsync())
                                 .isEmpty()),
-                of("lock-info", "peer", f -> {
+                call("lock-info", "peer", f -> {
                     f.heldByPeer();
                     return f.lock().info().orElseThrow().holder().value();
                 }),
-                of("lock-info-of-free-lock", true, f -> f.lock().info().isEmpty()),
-                of("locks", 1, f -> {
+                call("lock-info-of-free-lock", true, f -> f.lock().info().isEmpty()),
+                call("locks", 1, f -> {
                     f.heldByPeer();
                     return f.either(() -> f.client.locks(f.name), () -> f.client.locksAsync(f.name))
                             .size();
                 }),
-                of("list-locks", 1, f -> {
+                call("list-locks", 1, f -> {
                     f.heldByPeer();
                     return f.either(() -> f.client.listLocks(f.name, null), () -> f.client.listLocksAsync(f.name, null))
                             .items()
                             .size();
                 }),
-                of("follow-holder", "peer", f -> {
+                call("follow-holder", "peer", f -> {
                     f.heldByPeer();
                     f.lock()
                             .onChange(
@@ -150,23 +150,23 @@ final class LockScenarios {
 
     static List<Scenario> stepDowns() {
         return List.of(
-                of("step-down", "successor", f -> {
+                call("step-down", "successor", f -> {
                     f.peer.lock(f.name).elect(f::lead);
                     long fence = (Long) f.nextEvent();
                     var unused = f.peersLock().value("successor").acquireAsync(TTL);
                     eventually(f::hasWaiter);
                     return f.lock().requestStepDown(fence, WAIT).orElseThrow().value();
                 }),
-                of(
+                call(
                         "step-down-without-waiter",
                         "no_waiter",
                         f -> f.lock().requestStepDown(f.heldByPeer().fence(), WAIT)),
-                of("step-down-former-holder", "fence_lost", f -> f.lock().requestStepDown(f.formerFence(), WAIT)));
+                call("step-down-former-holder", "fence_lost", f -> f.lock().requestStepDown(f.formerFence(), WAIT)));
     }
 
     static List<Scenario> elections() {
         return List.of(
-                of("elect", true, f -> {
+                call("elect", true, f -> {
                     LeaderElection election = f.client.elect(f.name, "client", f::lead);
                     f.nextEvent();
                     return election.isLeader();
@@ -206,7 +206,7 @@ final class LockScenarios {
 
     static List<Scenario> recipes() {
         return List.of(
-                of(
+                call(
                         "read-lock",
                         true,
                         f -> f.client
@@ -214,7 +214,7 @@ final class LockScenarios {
                                 .ttl(TTL)
                                 .acquireRead(WAIT)
                                 .isAlive()),
-                of(
+                call(
                         "write-lock",
                         true,
                         f -> f.client
@@ -222,7 +222,7 @@ final class LockScenarios {
                                 .ttl(TTL)
                                 .acquireWrite(WAIT)
                                 .isAlive()),
-                of(
+                call(
                         "semaphore",
                         true,
                         f -> f.client
@@ -230,7 +230,7 @@ final class LockScenarios {
                                 .ttl(TTL)
                                 .acquire(WAIT)
                                 .isAlive()),
-                of("barrier", true, f -> {
+                call("barrier", true, f -> {
                     f.client.barrier(f.absent, 1).await(WAIT);
                     return true;
                 }));

@@ -16,7 +16,7 @@ record Scenario(String name, String expected, boolean isExclusive, Preparation p
         Object run(Fixture fixture) throws Exception;
     }
 
-    static Scenario of(String name, Object expected, Call call) {
+    static Scenario call(String name, Object expected, Call call) {
         return prepared(name, expected, fixture -> call);
     }
 
