@@ -22,6 +22,10 @@ final class CheckCopy implements AutoCloseable {
     /** Lets the group read, and passes it on to new files. */
     private static final int GROUP_MODE = 02750;
 
+    private static final int PASSES_GROUP_ON = 02000;
+    private static final int GROUP_ENTERS = 010;
+    private static final int OTHERS_ENTER = 01;
+
     private final Path state;
     private final Path files;
 
@@ -67,14 +71,32 @@ final class CheckCopy implements AutoCloseable {
         throw new IOException("--check needs a temporary directory; set TMPDIR (" + String.join("; ", problems) + ")");
     }
 
-    /** Gives the copy the group of the pulled files, because a check may run as the service's user. */
+    /** Gives the copy the group of the pulled files, if it can read them, because a check may run as the service's user. */
     private void shareWithGroup() {
         try {
-            Files.setAttribute(files, "unix:gid", Files.getAttribute(state, "unix:gid"));
-            Files.setAttribute(files, "unix:mode", GROUP_MODE);
+            Object group = Files.getAttribute(state, "unix:gid");
+            if (canEnterState(group)) {
+                Files.setAttribute(files, "unix:gid", group);
+                Files.setAttribute(files, "unix:mode", GROUP_MODE);
+            }
         } catch (IOException notAMember) {
             // The copy stays private.
         }
+    }
+
+    /** A directory that passes on its group was prepared for it. Its members may own a parent, so that does not count. */
+    private boolean canEnterState(Object group) throws IOException {
+        for (Path path = state; path != null; path = path.getParent()) {
+            int mode = (Integer) Files.getAttribute(path, "unix:mode");
+            boolean hasGroup = group.equals(Files.getAttribute(path, "unix:gid"));
+            if ((mode & (hasGroup ? GROUP_ENTERS : OTHERS_ENTER)) == 0) {
+                return false;
+            }
+            if (hasGroup && (mode & PASSES_GROUP_ON) != 0 && path.equals(state.getParent())) {
+                return true;
+            }
+        }
+        return true;
     }
 
     /** Deletes the copy of a process that was killed during its check. */

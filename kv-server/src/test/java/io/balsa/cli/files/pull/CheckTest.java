@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A check protects the installed files, and never blocks their repair. */
@@ -86,6 +87,20 @@ final class CheckTest extends SharedServer {
                 .exits(passes ? 0 : 3);
         assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", passes ? "next" : "good", "same", "same"));
         assertThat(Files.readAllLines(log)).isNotEmpty().allMatch(copy -> Files.notExists(Path.of(copy)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"700, 700, 700", "700, 755, 700", "755, 700, 700", "700, 2750, 2750"})
+    void copyIsSharedOnlyWithAGroupThatCanReadThePulledFiles(String parent, String pulled, String copied)
+            throws IOException {
+        Path root = outside.toRealPath().resolve("pulled");
+        Files.setAttribute(Files.createDirectories(root.resolve("..balsa")), "unix:mode", 0750);
+        Files.setAttribute(root, "unix:mode", Integer.parseInt(pulled, 8));
+        Files.setAttribute(outside, "unix:mode", Integer.parseInt(parent, 8));
+        try (CheckCopy copy = CheckCopy.create(root, Map.of())) {
+            int mode = (Integer) Files.getAttribute(copy.files(), "unix:mode");
+            assertThat(Integer.toOctalString(mode & 07777)).isEqualTo(copied);
+        }
     }
 
     @Test
