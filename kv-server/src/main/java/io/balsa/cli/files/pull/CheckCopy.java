@@ -1,20 +1,18 @@
 package io.balsa.cli.files.pull;
 
-import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A temporary copy of a version, for the check. It lies outside the pulled directory, where the service cannot find it. A note in
- * the directory's state lets the next start delete it after a kill.
+ * A temporary copy of a version, for the check. If possible, it lies outside the pulled directory, where the service cannot find it.
+ * A note in the directory's state lets the next start delete it after a kill.
  */
 final class CheckCopy implements AutoCloseable {
     private static final String NOTE = "checking";
@@ -34,9 +32,34 @@ final class CheckCopy implements AutoCloseable {
         this.files = files;
     }
 
+    /** Tries several places, because a container's root file system is often read-only. */
     static CheckCopy create(Path root, Map<String, ByteBuffer> contents) throws IOException {
+        return create(
+                root,
+                contents,
+                Stream.of(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"), "/dev/shm")
+                        .filter(path -> path != null && !path.isEmpty())
+                        .toList());
+    }
+
+    /** Uses the first of these places that works, or the directory's state as a last resort. */
+    static CheckCopy create(Path root, Map<String, ByteBuffer> contents, List<String> places) throws IOException {
         Path state = root.resolve(FileNames.STATE);
-        CheckCopy copy = new CheckCopy(state, createOutside(root));
+        for (String place : places) {
+            try {
+                Path parent = Path.of(place).toRealPath();
+                if (!parent.startsWith(root)) {
+                    return createIn(parent, state, contents);
+                }
+            } catch (IOException unusable) {
+                // It is missing, read-only or full.
+            }
+        }
+        return createIn(state, state, contents);
+    }
+
+    private static CheckCopy createIn(Path parent, Path state, Map<String, ByteBuffer> contents) throws IOException {
+        CheckCopy copy = new CheckCopy(state, Files.createTempDirectory(parent, PREFIX));
         try {
             Files.writeString(state.resolve(NOTE), copy.files.toString());
             copy.shareWithGroup();
@@ -50,25 +73,6 @@ final class CheckCopy implements AutoCloseable {
             copy.close();
             throw failure;
         }
-    }
-
-    /** Tries several places, because a container's root file system is often read-only. */
-    private static Path createOutside(Path root) throws IOException {
-        List<String> problems = new ArrayList<>();
-        for (String place : Stream.of(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"), "/dev/shm")
-                .filter(path -> path != null && !path.isEmpty())
-                .toList()) {
-            try {
-                Path parent = Path.of(place).toRealPath();
-                if (!parent.startsWith(root)) {
-                    return Files.createTempDirectory(parent, PREFIX);
-                }
-                problems.add(place + " is inside " + root);
-            } catch (IOException unusable) {
-                problems.add(FileErrors.describe(unusable));
-            }
-        }
-        throw new IOException("--check needs a temporary directory; set TMPDIR (" + String.join("; ", problems) + ")");
     }
 
     /** Gives the copy the group of the pulled files, if it can read them, because a check may run as the service's user. */

@@ -32,6 +32,7 @@ final class Checker {
     private final Pattern absolutePath;
 
     private @Nullable FileSet warnedOf;
+    private boolean hasWarnedOfPlace;
 
     Checker(Hooks hooks, TargetDirectory directory, Consumer<String> report) {
         this.hooks = hooks;
@@ -122,6 +123,11 @@ final class Checker {
     private @Nullable String run(Map<String, ByteBuffer> contents, long revision)
             throws IOException, InterruptedException {
         try (CheckCopy copy = CheckCopy.create(directory.root(), contents)) {
+            if (copy.files().startsWith(directory.root()) && !hasWarnedOfPlace) {
+                hasWarnedOfPlace = true;
+                report.accept("warning: no temporary directory is usable, so a program that walks "
+                        + directory.givenPath() + " can find the check's copy; set TMPDIR");
+            }
             return hooks.check(copy.files(), revision);
         }
     }

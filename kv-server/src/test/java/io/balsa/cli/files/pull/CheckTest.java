@@ -1,12 +1,15 @@
 package io.balsa.cli.files.pull;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.files.FilesServer.Run;
 import io.balsa.cli.files.SharedServer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +104,21 @@ final class CheckTest extends SharedServer {
             int mode = (Integer) Files.getAttribute(copy.files(), "unix:mode");
             assertThat(Integer.toOctalString(mode & 07777)).isEqualTo(copied);
         }
+    }
+
+    @Test
+    void copyLiesInTheStateOnlyIfNoOtherPlaceWorks() throws IOException {
+        Path root = directory.toRealPath();
+        Map<String, ByteBuffer> contents = Map.of("a", UTF_8.encode("next"));
+        String missing = outside.resolve("missing").toString();
+        try (CheckCopy copy = CheckCopy.create(root, contents, List.of(missing, root.toString(), outside.toString()))) {
+            assertThat(copy.files()).hasParent(outside);
+        }
+        try (CheckCopy copy = CheckCopy.create(root, contents, List.of(missing))) {
+            assertThat(copy.files()).hasParent(root.resolve("..balsa"));
+            assertThat(copy.files().resolve("a")).hasContent("next");
+        }
+        assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "good", "same", "same"));
     }
 
     @Test
