@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.cli.files.FileErrors;
+import io.balsa.cli.files.pull.StoredVersion.CheckResult;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ExitCodes;
 import java.io.IOException;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A check may read the installed files instead of the new ones, for example through an absolute include. It then passes a bad
  * change, and rejects every later one. Its failure is therefore ignored if the installed files fail it too, and there is other
  * evidence against them. Without that evidence, a check that is broken or times out would admit every change.
+ *
+ * <p>A check may also compare both, and demand a higher serial number. It fails on all installed files, so that is no evidence.
  */
 final class Checker {
     private final Hooks hooks;
@@ -33,6 +36,8 @@ final class Checker {
 
     private @Nullable FileSet warnedOf;
     private boolean hasWarnedOfPlace;
+    /** Whether the check is known to have passed files while they were installed. */
+    private boolean canPassInstalled;
 
     Checker(Hooks hooks, TargetDirectory directory, Consumer<String> report) {
         this.hooks = hooks;
@@ -54,11 +59,16 @@ final class Checker {
         }
         warnOfAbsolutePaths(wanted);
         String failure = run(wanted.contents(), wanted.revision());
+        StoredVersion installed = directory.current();
+        CheckResult known = installed == null ? null : installed.checkResult().orElse(null);
+        canPassInstalled = known == CheckResult.PASSED || known == CheckResult.FAILED;
         if (failure == null) {
+            if (installed != null && known == null) {
+                canPassInstalled = run(installed.contents(), wanted.revision()) == null;
+            }
             return;
         }
         String failed = "the check of revision " + wanted.revision() + " failed: " + failure;
-        StoredVersion installed = directory.current();
         if (installed == null
                 || !(isReloadPending || isSuspect(installed, command))
                 || run(installed.contents(), wanted.revision()) == null) {
@@ -75,8 +85,9 @@ final class Checker {
         }
         try {
             String failure = run(files.contents(), files.revision());
-            installed.recordCheck(failure == null);
-            if (failure != null) {
+            CheckResult ifFailed = canPassInstalled ? CheckResult.FAILED : CheckResult.INCONCLUSIVE;
+            installed.recordCheck(failure == null ? CheckResult.PASSED : ifFailed);
+            if (failure != null && canPassInstalled) {
                 report.accept("warning: revision " + files.revision() + " fails the check now that it is installed: "
                         + failure + "; " + files.remedies());
             }
@@ -89,8 +100,8 @@ final class Checker {
     private boolean isSuspect(StoredVersion installed, String command) throws IOException {
         return installed
                 .checkResult()
-                .map(passed -> !passed)
-                .orElseGet(() -> namesDirectory(UTF_8.encode(command))
+                .map(result -> result == CheckResult.FAILED)
+                .orElseGet(() -> (!command.contains("BALSA_DIR") && namesDirectory(UTF_8.encode(command)))
                         || installed.contents().values().stream().anyMatch(this::namesDirectory));
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,9 +32,16 @@ import org.jspecify.annotations.Nullable;
  * before the version becomes visible, and distinguishes its files from those that other programs add afterwards.
  */
 final class StoredVersion {
+    /** The result of the check while a version was installed. */
+    enum CheckResult {
+        PASSED,
+        FAILED,
+        /** It has failed, but is not known to pass any installed files. */
+        INCONCLUSIVE
+    }
+
     private static final String MANIFEST = "manifest";
     private static final String CHECK = "check";
-    private static final String PASSED = "passed";
 
     private final Path home;
     private final Path files;
@@ -108,14 +116,16 @@ final class StoredVersion {
         PrivateFiles.flushAll(created);
     }
 
-    /** Records whether the check has passed while this version was installed. */
-    void recordCheck(boolean hasPassed) throws IOException {
-        PrivateFiles.writeAtomically(home, CHECK, hasPassed ? PASSED : "failed");
+    void recordCheck(CheckResult result) throws IOException {
+        PrivateFiles.writeAtomically(home, CHECK, result.name());
     }
 
-    Optional<Boolean> checkResult() throws IOException {
+    Optional<CheckResult> checkResult() throws IOException {
         Path record = home.resolve(CHECK);
-        return Files.exists(record) ? Optional.of(Files.readString(record).equals(PASSED)) : Optional.empty();
+        String text = Files.exists(record) ? Files.readString(record) : "";
+        return Arrays.stream(CheckResult.values())
+                .filter(result -> result.name().equals(text))
+                .findAny();
     }
 
     /** Reads the files that still exist. */

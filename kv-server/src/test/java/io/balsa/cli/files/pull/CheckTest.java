@@ -74,6 +74,19 @@ final class CheckTest extends SharedServer {
     }
 
     @Test
+    void checkThatDemandsAHigherSerialKeepsRejecting() {
+        String[] options = {"--check", "[ $(cat $BALSA_DIR/serial) -gt $(cat " + directory + "/serial) ]"};
+        server.put("p/serial", "2");
+        pull().exits(0);
+        for (int serial = 3; serial <= 5; serial++) {
+            server.put("p/serial", "1");
+            pull(options).exits(3);
+            server.put("p/serial", Integer.toString(serial));
+            assertThat(pull(options).exits(0).err()).isEmpty();
+        }
+    }
+
+    @Test
     void workingCheckStillRejectsAfterAFailedReload() {
         server.put("p/a", "next");
         pull("--reload", "false").exits(7);
