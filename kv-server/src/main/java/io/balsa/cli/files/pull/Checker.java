@@ -60,7 +60,9 @@ final class Checker {
         warnOfAbsolutePaths(wanted);
         String failure = run(wanted.contents(), wanted.revision());
         StoredVersion installed = directory.current();
-        CheckResult known = installed == null ? null : installed.checkResult().orElse(null);
+        CheckResult known = installed != null && installed.wasCheckedBy(command)
+                ? installed.checkResult().orElse(null)
+                : null;
         canPassInstalled = known == CheckResult.PASSED || known == CheckResult.FAILED;
         if (failure == null) {
             if (installed != null && known == null) {
@@ -80,13 +82,14 @@ final class Checker {
     /** Checks files again now that they are installed, and records the result for {@link #approve}. */
     void recheck(FileSet files) throws InterruptedException {
         StoredVersion installed = directory.current();
-        if (hooks.checkCommand() == null || installed == null) {
+        String command = hooks.checkCommand();
+        if (command == null || installed == null) {
             return;
         }
         try {
             String failure = run(files.contents(), files.revision());
             CheckResult ifFailed = canPassInstalled ? CheckResult.FAILED : CheckResult.INCONCLUSIVE;
-            installed.recordCheck(failure == null ? CheckResult.PASSED : ifFailed);
+            installed.recordCheck(failure == null ? CheckResult.PASSED : ifFailed, command);
             if (failure != null && canPassInstalled) {
                 report.accept("warning: revision " + files.revision() + " fails the check now that it is installed: "
                         + failure + "; " + files.remedies());

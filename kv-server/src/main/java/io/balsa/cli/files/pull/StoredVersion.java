@@ -116,15 +116,23 @@ final class StoredVersion {
         PrivateFiles.flushAll(created);
     }
 
-    void recordCheck(CheckResult result) throws IOException {
-        PrivateFiles.writeAtomically(home, CHECK, result.name());
+    void recordCheck(CheckResult result, String command) throws IOException {
+        PrivateFiles.writeAtomically(home, CHECK, result.name() + " " + command.hashCode());
+    }
+
+    boolean wasCheckedBy(String command) throws IOException {
+        return checkRecord().endsWith(" " + command.hashCode());
+    }
+
+    private String checkRecord() throws IOException {
+        Path record = home.resolve(CHECK);
+        return Files.exists(record) ? Files.readString(record) : "";
     }
 
     Optional<CheckResult> checkResult() throws IOException {
-        Path record = home.resolve(CHECK);
-        String text = Files.exists(record) ? Files.readString(record) : "";
+        String text = checkRecord();
         return Arrays.stream(CheckResult.values())
-                .filter(result -> result.name().equals(text))
+                .filter(result -> text.startsWith(result.name()))
                 .findAny();
     }
 

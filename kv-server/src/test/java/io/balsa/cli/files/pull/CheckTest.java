@@ -77,7 +77,7 @@ final class CheckTest extends SharedServer {
     void checkThatDemandsAHigherSerialKeepsRejecting() {
         String[] options = {"--check", "[ $(cat $BALSA_DIR/serial) -gt $(cat " + directory + "/serial) ]"};
         server.put("p/serial", "2");
-        pull().exits(0);
+        pull("--check", "true").exits(0);
         for (int serial = 3; serial <= 5; serial++) {
             server.put("p/serial", "1");
             pull(options).exits(3);
