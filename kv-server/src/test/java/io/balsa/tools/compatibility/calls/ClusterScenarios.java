@@ -1,12 +1,15 @@
 package io.balsa.tools.compatibility.calls;
 
+import static io.balsa.tools.compatibility.calls.Fixture.eventually;
 import static io.balsa.tools.compatibility.calls.Scenario.call;
 import static io.balsa.tools.compatibility.calls.Scenario.exclusive;
 
 import io.balsa.client.Key;
 import io.balsa.client.NewMember;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +47,7 @@ final class ClusterScenarios {
                         "election-of-unknown-term",
                         "not_found",
                         f -> f.either(() -> f.client.election(1_000), () -> f.client.electionAsync(1_000))),
-                exclusive("backup", true, f -> f.client.backup(OutputStream.nullOutputStream()) > 0));
+                exclusive("backup", true, f -> eventually(() -> backUp(f))));
     }
 
     static List<Scenario> members() {
@@ -246,5 +249,17 @@ final class ClusterScenarios {
                             () -> f.client.at(f.revision).get(f.present),
                             () -> f.client.at(f.revision).getAsync(f.present));
                 }));
+    }
+
+    /** Returns false while the server still works on a backup whose response was lost. */
+    private static boolean backUp(Fixture f) throws IOException, InterruptedException {
+        try {
+            return f.client.backup(OutputStream.nullOutputStream()) > 0;
+        } catch (NotAppliedException rejected) {
+            if (rejected.code().equals("busy")) {
+                return false;
+            }
+            throw rejected;
+        }
     }
 }
