@@ -16,6 +16,7 @@ imagePullSecrets: []
 maintenance: false
 
 # Options of `balsa server`, without the leading hyphens. Example: {quota-mb: 8192}
+# More than 5,000 application instances need a higher max-connections and `heap`: see docs/operating/requirements.md#connections.
 # With {etcd-port: 2379}, the Services and the NetworkPolicy include that port: see docs/using/etcd.md.
 settings: {}
 

@@ -33,6 +33,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: a, instance: n1}
             exp_annotations: {summary: "n1: stored data uses 85% of the storage quota"}
+  - name: a server that approaches its connection limit, after a short peak that fires no alert
+    interval: 15s
+    input_series:
+      - {series: 'balsa_http_connections_limit{job="a", instance="n1"}', values: "1000x40"}
+      - {series: 'balsa_http_connections{job="a", instance="n1"}', values: "990x4 790x15 800x20"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: BalsaManyConnections}
+      - {eval_time: 4m, alertname: BalsaManyConnections}
+      - eval_time: 8m
+        alertname: BalsaManyConnections
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n1}
+            exp_annotations: {summary: "n1: 80% of the client connections are in use; raise --max-connections"}
   - name: states that differ, a disk that fills up, an open port
     interval: 15s
     input_series:

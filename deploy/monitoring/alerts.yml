@@ -89,6 +89,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }}: stored data uses {{ $value | humanizePercentage }} of the storage quota"}
+      - alert: BalsaManyConnections
+        expr: balsa_http_connections / balsa_http_connections_limit >= 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the client connections are in use; raise --max-connections"}
       - alert: BalsaStoreSetAside
         expr: balsa_store_set_aside_stores > 0
         labels: {severity: warning}

@@ -4307,6 +4307,8 @@ components:
         snapshotBytes: {description: "The least disk space that a follower needs to receive this server's state.", type: integer, format: int64, minimum: 0}
         snapshotMissingBytes: {description: "The disk space that this server lacks to receive the leader's state, or 0.", type: integer, format: int64, minimum: 0}
         writable: {description: False if writes that add data are rejected because the quota is exceeded or disk space is low. This reflects the local view of this server., type: boolean}
+        connections: {description: The open client connections on both client ports., type: integer, format: int32, minimum: 0}
+        connectionsMax: {description: 'The limit on them, `--max-connections`.', type: integer, format: int32, minimum: 1}
         setAsideStores: {description: The number of corrupt stores quarantined in this server's data directory. They are never deleted automatically., type: integer, format: int64, minimum: 0}
         setAsideBytes: {description: The disk space used by quarantined stores., type: integer, format: int64, minimum: 0}
         version: {type: string}
@@ -4410,6 +4412,7 @@ components:
             - not_known_to_all
             - batch_full
             - response_dropped
+            - too_many_connections
             - stopping
             - read_timeout
             - commit_timeout

@@ -3,7 +3,7 @@
 import { el, rows, text } from './dom.js';
 
 /** Findings that affect requests, fault tolerance or security now, from the most urgent down. */
-const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'duplicate-server', 'authentication-off'];
+const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'duplicate-server', 'authentication-off'];
 /** Findings that can wait. Those in neither list, such as the findings of a newer release, come between the two. */
 const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
 

@@ -3,6 +3,7 @@ package io.balsa.admission;
 import io.balsa.metrics.Metrics;
 import java.net.SocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The connection, request and memory budgets of one server, shared by the HTTP and etcd ports. Thread-safe. */
@@ -14,10 +15,12 @@ public final class Budgets {
     private final RefusalLog refusals = new RefusalLog();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger enlargements = new AtomicInteger();
+    private final LongAdder refusedConnections = new LongAdder();
     private final ClientLimiters clients;
     private final ResponseMemory memory;
 
     final Admission admission;
+    final ConnectionReserve reserve = new ConnectionReserve();
 
     /** Creates the budgets and registers their gauges. */
     public Budgets(PortLimits limits, Metrics metrics) {
@@ -26,6 +29,7 @@ public final class Budgets {
         admission = new Admission(limits.inFlightRequestsMax(), limits.inFlightBytesMax(), refusals);
         memory = new ResponseMemory(limits.responseBytesMax(), refusals);
         metrics.http(this::connections, admission::requests, admission::bytes);
+        metrics.connectionLimit(limits.connectionsMax(), refusedConnections::sum);
         metrics.responseMemory(memory::resultBytes, memory::unsentBytes);
     }
 
@@ -45,23 +49,52 @@ public final class Budgets {
      * Counts a new connection and returns its budget, or null if the server or this client has too many connections.
      */
     public @Nullable ClientBudget admit(SocketAddress remote) {
+        ClientBudget budget = newBudget(remote);
+        ExceededLimit exceeded = budget.exceededLimit();
+        if (exceeded == null) {
+            return budget;
+        }
+        countRefusal(exceeded);
+        budget.close();
+        return null;
+    }
+
+    /**
+     * Like {@link #admit}, but puts a connection above a limit into the {@link ConnectionReserve} if it can.
+     *
+     * @param close closes the connection when another one displaces it; called on any thread
+     */
+    public @Nullable ClientBudget admitOrReserve(SocketAddress remote, Runnable close) {
+        ClientBudget budget = newBudget(remote);
+        ExceededLimit exceeded = budget.exceededLimit();
+        if (exceeded == null || reserve.enter(budget, close)) {
+            return budget;
+        }
+        countRefusal(exceeded);
+        budget.close();
+        return null;
+    }
+
+    private ClientBudget newBudget(SocketAddress remote) {
         ClientLimiter client = clients.acquire(remote);
-        if (client == ClientLimiter.REFUSED) {
-            refusals.warn(
-                    "closed a connection from an address that has "
-                            + limits.perClient().connectionsMax(),
-                    "share connections in that client, or raise --client-connections");
-            return null;
+        if (!clients.tryAdmit(client)) {
+            return new ClientBudget(this, client, ExceededLimit.ofAddress(limits.perClient()));
         }
-        if (!isWithinLimit(connections.incrementAndGet() + enlargements.get())) {
-            release(client);
-            return null;
+        if (connections.incrementAndGet() + enlargements.get() > limits.connectionsMax()) {
+            releaseAdmission(client);
+            return new ClientBudget(this, client, ExceededLimit.ofServer(limits));
         }
-        return new ClientBudget(this, client);
+        return new ClientBudget(this, client, null);
+    }
+
+    void countRefusal(ExceededLimit exceeded) {
+        refusedConnections.increment();
+        refusals.warn("refused a connection because " + exceeded.reason(), exceeded.remedy());
     }
 
     boolean tryEnlargeConnection() {
-        if (!isWithinLimit(connections.get() + enlargements.addAndGet(ENLARGEMENT))) {
+        if (connections.get() + enlargements.addAndGet(ENLARGEMENT) > limits.connectionsMax()) {
+            countRefusal(ExceededLimit.ofServer(limits));
             releaseEnlargement();
             return false;
         }
@@ -72,22 +105,17 @@ public final class Budgets {
         enlargements.addAndGet(-ENLARGEMENT);
     }
 
-    private boolean isWithinLimit(int count) {
-        if (count > limits.connectionsMax()) {
-            refusals.warn(
-                    "closed a connection because " + limits.connectionsMax() + " are open",
-                    "spread the clients over all servers, or lower --client-connections");
-            return false;
-        }
-        return true;
-    }
-
+    /** Returns the number of connections that count toward the limit. */
     public int connections() {
         return connections.get();
     }
 
-    void release(ClientLimiter client) {
+    void releaseAdmission(ClientLimiter client) {
         connections.decrementAndGet();
+        clients.releaseAdmission(client);
+    }
+
+    void release(ClientLimiter client) {
         clients.release(client);
     }
 

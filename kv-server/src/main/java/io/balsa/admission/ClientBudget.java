@@ -1,14 +1,34 @@
 package io.balsa.admission;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** One connection's share of the {@link Budgets}. */
 public final class ClientBudget {
     private final Budgets budgets;
     private final ClientLimiter client;
+    private final @Nullable ExceededLimit exceeded;
     private boolean enlarged;
 
-    ClientBudget(Budgets budgets, ClientLimiter client) {
+    ClientBudget(Budgets budgets, ClientLimiter client, @Nullable ExceededLimit exceeded) {
         this.budgets = budgets;
         this.client = client;
+        this.exceeded = exceeded;
+    }
+
+    /** Returns the limit that has put this connection into the {@link ConnectionReserve}, or null if it is admitted. */
+    public @Nullable ExceededLimit exceededLimit() {
+        return exceeded;
+    }
+
+    /** Protects a connection in the reserve from being displaced, because its request is served. */
+    public void keepInReserve() {
+        budgets.reserve.keep(this);
+    }
+
+    /** Records that the request of a connection in the reserve is rejected. */
+    public void countRefusal() {
+        budgets.countRefusal(Objects.requireNonNull(exceeded));
     }
 
     /** Returns the client's IP address, without a port. */
@@ -52,6 +72,11 @@ public final class ClientBudget {
     public void close() {
         if (enlarged) {
             budgets.releaseEnlargement();
+        }
+        if (exceeded == null) {
+            budgets.releaseAdmission(client);
+        } else {
+            budgets.reserve.leave(this);
         }
         budgets.release(client);
     }

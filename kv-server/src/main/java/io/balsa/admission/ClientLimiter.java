@@ -2,9 +2,6 @@ package io.balsa.admission;
 
 /** Enforces the connection and rate limits of one client address. Thread-safe. */
 final class ClientLimiter {
-    /** The sentinel that {@link ClientLimiters#acquire} returns for a client with too many connections. */
-    static final ClientLimiter REFUSED = new ClientLimiter("", new ClientLimits(0, 0, 0));
-
     final String address;
     private final ClientLimits limits;
     final boolean isRateLimited;
@@ -12,6 +9,8 @@ final class ClientLimiter {
     private final TokenBucket bytes;
     /** The client's open connections, maintained by {@link ClientLimiters}. */
     int connections;
+    /** Those of them that count toward the limit. */
+    int admitted;
 
     ClientLimiter(String address, ClientLimits limits) {
         this.address = address;

@@ -20,19 +20,26 @@ final class ClientLimiters {
         this.limits = limits;
     }
 
-    /**
-     * Counts a new connection and returns its client's limiter, or {@link ClientLimiter#REFUSED} if the client has too
-     * many connections. Call {@link #release} once when the connection closes.
-     */
+    /** Returns the limiter of a new connection's client. Call {@link #release} once when the connection closes. */
     synchronized ClientLimiter acquire(SocketAddress remote) {
         String address =
                 remote instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
         ClientLimiter client = connected.computeIfAbsent(address, this::resume);
-        if (client.connections >= limits.connectionsMax()) {
-            return ClientLimiter.REFUSED;
-        }
         client.connections++;
         return client;
+    }
+
+    /** Counts a connection toward the client's limit, or returns false if that is reached. */
+    synchronized boolean tryAdmit(ClientLimiter client) {
+        if (client.admitted >= limits.connectionsMax()) {
+            return false;
+        }
+        client.admitted++;
+        return true;
+    }
+
+    synchronized void releaseAdmission(ClientLimiter client) {
+        client.admitted--;
     }
 
     private ClientLimiter resume(String address) {
@@ -42,7 +49,7 @@ final class ClientLimiters {
 
     /** Counts a closed connection. */
     synchronized void release(ClientLimiter client) {
-        if (client == ClientLimiter.REFUSED || --client.connections > 0) {
+        if (--client.connections > 0) {
             return;
         }
         connected.remove(client.address);

@@ -3,7 +3,7 @@ package io.balsa.admission;
 /**
  * The limits that apply to the native port and the etcd port together.
  *
- * @param connectionsMax further connections are closed immediately
+ * @param connectionsMax further connections are refused
  * @param inFlightRequestsMax admitted requests that have no response yet
  * @param inFlightBytesMax the memory of those requests
  * @param responseBytesMax the memory of responses that clients have not read yet; see {@link ResponseMemory}

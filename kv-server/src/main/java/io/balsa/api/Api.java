@@ -35,6 +35,7 @@ import io.balsa.api.support.ClusterHeader;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.OperatorRequests;
 import io.balsa.api.support.Responses;
 import io.balsa.api.txn.TxnService;
 import io.balsa.api.watch.WatchService;
@@ -95,6 +96,7 @@ public record Api(
         ClusterAuthorizer authorizer = new ClusterAuthorizer(responses, local.hasAuthSetting());
         routes.identifyUsersBy(responses::user);
         routes.guardedBy(authorizer);
+        routes.reserveFor(OperatorRequests::includes);
         List<Service> services = List.of(
                 new ClusterHeader(cluster),
                 new KeyService(gateway),

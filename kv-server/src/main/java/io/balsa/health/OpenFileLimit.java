@@ -4,8 +4,10 @@ import java.util.Optional;
 
 /** A process's limit on open files, as Linux reports it: a number, or {@code unlimited}. */
 public record OpenFileLimit(String files) {
-    /** The file descriptors needed for 12,000 client connections, plus files and peer connections. */
-    private static final int FILES_MIN = 13_000;
+    /** The file descriptors for files, peer connections and the reserve of client connections. */
+    public static final int OTHER_FILES = 1_000;
+
+    private static final int CONNECTIONS_MIN = 12_000;
 
     public static Optional<OpenFileLimit> of(ControlGroup group) {
         return group.lines("proc/" + group.process() + "/limits")
@@ -15,9 +17,14 @@ public record OpenFileLimit(String files) {
                 .findFirst();
     }
 
+    /** Returns the number of client connections that the limit allows. */
+    public long connections() {
+        return files.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(files) - OTHER_FILES;
+    }
+
     /** Returns a finding if the limit is too low for a server. */
     public Optional<Finding> finding(String where) {
-        if (files.equals("unlimited") || Long.parseLong(files) >= FILES_MIN) {
+        if (connections() >= CONNECTIONS_MIN) {
             return Optional.empty();
         }
         return Optional.of(
@@ -25,7 +32,7 @@ public record OpenFileLimit(String files) {
                         "few-open-files",
                         where,
                         "the limit on open files is " + files
-                                + ", but a server accepts up to 12,000 client connections",
+                                + ", but by default a server accepts at least 12,000 client connections",
                         "Raise the hard limit to 65536, with LimitNOFILE in the server's systemd unit, or with nofile in /etc/security/limits.conf or the container's settings."));
     }
 }

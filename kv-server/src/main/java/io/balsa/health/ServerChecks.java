@@ -12,6 +12,13 @@ import java.util.Optional;
 final class ServerChecks {
     private static final String LOW_DISK_SPACE = "out-of-room";
     private static final String CERTIFICATE_EXPIRED = "certificate-expired";
+    private static final String OUT_OF_CONNECTIONS = "out-of-connections";
+
+    /** The share of the connection limit that is reported, as in the alert BalsaManyConnections. */
+    private static final double CONNECTIONS_WARNING = 0.8;
+
+    /** A full server stays slightly below its limit, because connections keep closing. */
+    private static final double CONNECTIONS_FULL = 0.99;
 
     /** How long before its expiry a certificate is reported. The server's log uses the same threshold. */
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(7);
@@ -40,7 +47,23 @@ final class ServerChecks {
             certificate(id, Instant.parse(status.text("certificateExpiresAt")), now)
                     .ifPresent(findings::add);
         }
+        connections(id, status.number("connections", 0), status.number("connectionsMax", Long.MAX_VALUE))
+                .ifPresent(findings::add);
         return findings;
+    }
+
+    private static Optional<Finding> connections(String server, long open, long limit) {
+        if (open < limit * CONNECTIONS_WARNING) {
+            return Optional.empty();
+        }
+        boolean isFull = open >= limit * CONNECTIONS_FULL;
+        return Optional.of(new Finding(
+                isFull ? OUT_OF_CONNECTIONS : "many-connections",
+                server,
+                open + " of its " + limit + " client connections are in use"
+                        + (isFull ? ", so it refuses new clients" : ""),
+                "Raise --max-connections on all servers, with the heap and the limit on open files, or use fewer"
+                        + " clients. See \"Capacity\" in docs/operating/requirements.md."));
     }
 
     /** @param hasResynced whether the server has caught up with a leader */
@@ -108,6 +131,6 @@ final class ServerChecks {
 
     /** Returns whether requests already fail because of this finding. The others are warnings. */
     static boolean degradesService(Finding finding) {
-        return finding.name().equals(LOW_DISK_SPACE) || finding.name().equals(CERTIFICATE_EXPIRED);
+        return List.of(LOW_DISK_SPACE, CERTIFICATE_EXPIRED, OUT_OF_CONNECTIONS).contains(finding.name());
     }
 }

@@ -146,7 +146,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     private @Nullable Dispatcher reserveSlotFor(HttpRequest request) {
         boolean idle = slot == null && inFlight.isEmpty() && !flushScheduled && !closing && hasSentAll();
-        return idle && movesConnection(request) ? dispatcher.reserveRaftSlot(channel) : null;
+        return idle && !isInReserve() && movesConnection(request) ? dispatcher.reserveRaftSlot(channel) : null;
+    }
+
+    /** Returns whether the connection is above a limit, and so carries a single request. */
+    private boolean isInReserve() {
+        return budget.exceededLimit() != null;
     }
 
     private boolean hasSentAll() {
@@ -242,7 +247,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         arriving = exchange;
-        if (!HttpUtil.isKeepAlive(request)) {
+        if (!HttpUtil.isKeepAlive(request) || isInReserve()) {
             exchange.response().closesConnection = true;
             closing = true;
         }

@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.admission.ClientBudget;
+import io.balsa.admission.ExceededLimit;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
 import io.balsa.metrics.HttpTimer;
@@ -70,12 +71,13 @@ final class Dispatcher {
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }
 
-    /** Sets up a newly accepted connection, or closes it if the server is stopping or has too many. */
+    /** Sets up a newly accepted connection, or closes it if the server is stopping or cannot even reject its request. */
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
         server.setAcceptor(last.channel().parent());
-        ClientBudget budget =
-                stopping ? null : server.budgets().admit(last.channel().remoteAddress());
+        ClientBudget budget = stopping
+                ? null
+                : server.budgets().admitOrReserve(last.channel().remoteAddress(), last.channel()::close);
         if (budget == null) {
             var unused = last.channel().close();
             return;
@@ -191,7 +193,7 @@ final class Dispatcher {
         }
         try {
             checkVersion(exchange.request().protocolVersion());
-            perform(exchange, exchange.route(routes));
+            perform(exchange, route(exchange));
         } catch (Refused refused) {
             refuse(exchange, refused);
         } catch (RuntimeException unexpected) {
@@ -230,6 +232,32 @@ final class Dispatcher {
             return;
         }
         route.handler.accept(exchange);
+    }
+
+    private Route route(Exchange exchange) {
+        Route route;
+        try {
+            route = exchange.route(routes);
+        } catch (Refused invalid) {
+            checkReserve(exchange); // Clients take the rejection of an invalid request as a sign of a usable server.
+            throw invalid;
+        }
+        checkReserve(exchange);
+        return route;
+    }
+
+    /** Rejects a request on a connection above a limit, unless the reserve is meant for it. */
+    private void checkReserve(Exchange exchange) {
+        ClientBudget budget = exchange.connection.budget;
+        ExceededLimit exceeded = budget.exceededLimit();
+        if (exceeded == null) {
+            return;
+        }
+        if (!exchange.hasRoute() || !routes.mayUseReserve(exchange)) {
+            budget.countRefusal();
+            throw new Refused(Problem.tooManyConnections(exceeded));
+        }
+        budget.keepInReserve();
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */

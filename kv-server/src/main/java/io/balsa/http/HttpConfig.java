@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.ConnectionReserve;
 import io.balsa.admission.PortLimits;
 import io.balsa.admission.ResponseMemory;
 
@@ -9,7 +10,7 @@ import io.balsa.admission.ResponseMemory;
  *
  * @param host the address to bind
  * @param port the port to bind, or 0 for any free port
- * @param connectionsMax the connection limit; further connections are closed immediately
+ * @param connectionsMax the connection limit; further connections get only the {@link ConnectionReserve}
  * @param inFlightRequestsMax the limit on requests in flight; further requests get a 429
  * @param inFlightBytesMax the limit on the total body size of requests in flight
  * @param responseBytesMax the limit on large responses that clients have not read yet; see {@link ResponseMemory}
@@ -29,6 +30,9 @@ public record HttpConfig(
         long bodyMillisMax,
         long idleMillisMax,
         ClientLimits perClient) {
+    /** The connection limit, unless a server has the resources for a higher one. */
+    public static final int CONNECTIONS_DEFAULT = 12_000;
+
     /** Returns the defaults for the loopback address. */
     public static HttpConfig localhost(int port) {
         return at("127.0.0.1", port, Runtime.getRuntime().maxMemory());
@@ -39,7 +43,7 @@ public record HttpConfig(
         return new HttpConfig(
                 host,
                 port,
-                12_000,
+                CONNECTIONS_DEFAULT,
                 20_000,
                 Math.min(64L << 20, memoryBytes / 3),
                 Math.min(1L << 30, memoryBytes / 2),
@@ -62,11 +66,11 @@ public record HttpConfig(
                 perClient);
     }
 
-    public HttpConfig withPerClient(ClientLimits limits) {
+    public HttpConfig withLimits(int connections, ClientLimits limits) {
         return new HttpConfig(
                 host,
                 port,
-                connectionsMax,
+                connections,
                 inFlightRequestsMax,
                 inFlightBytesMax,
                 responseBytesMax,

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.admission.ExceededLimit;
 import io.balsa.admission.OverloadException;
 import io.balsa.admission.ResponseMemory;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     static final Code HEADERS_TOO_LARGE = new Code(431, "headers_too_large", "The request headers are too large");
     static final Code VERSION_NOT_SUPPORTED = new Code(505, "version_not_supported", "HTTP version not supported");
 
+    static final Code TOO_MANY_CONNECTIONS =
+            new Code(503, "too_many_connections", "Too many connections").withRetryAfter();
     static final Code RESPONSE_DROPPED = new Code(503, "response_dropped", "Insufficient memory for the response")
             .withOutcome(Outcome.UNKNOWN)
             .withRetryAfter();
@@ -111,6 +114,12 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
                         "the request was executed, but response memory is exhausted (limit responseBytes);"
                                 + " a retry with the same Idempotency-Key returns its result")
                 .with("limit", memory.unsentBytesMax());
+    }
+
+    static Problem tooManyConnections(ExceededLimit exceeded) {
+        return of(TOO_MANY_CONNECTIONS, exceeded.reason() + "; try another server, or " + exceeded.remedy())
+                .asRetryable()
+                .with("limit", exceeded.limit());
     }
 
     static Problem crossSite(String origin) {

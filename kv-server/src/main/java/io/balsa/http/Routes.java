@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class Routes {
     private final List<Route> registered = new ArrayList<>();
     private @Nullable Guard guard;
     private Consumer<Exchange> precheck = exchange -> {};
+    private Predicate<Exchange> reserveUsers = exchange -> false;
     private Function<Exchange, @Nullable String> users = exchange -> null;
 
     Routes(HttpConfig config, Metrics metrics, Loop loop) {
@@ -169,6 +171,15 @@ public final class Routes {
 
     void precheck(Exchange exchange) {
         precheck.accept(exchange);
+    }
+
+    /** Sets which requests are served on a connection above a limit. They must not wait for an event. */
+    public void reserveFor(Predicate<Exchange> requests) {
+        reserveUsers = requests;
+    }
+
+    boolean mayUseReserve(Exchange exchange) {
+        return reserveUsers.test(exchange);
     }
 
     /** Returns the headers of every response. */

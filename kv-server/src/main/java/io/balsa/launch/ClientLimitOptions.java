@@ -2,20 +2,28 @@ package io.balsa.launch;
 
 import io.balsa.admission.ClientLimits;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The {@code balsa server} options that set per-client connection and rate limits. */
+/** The {@code balsa server} options that limit the connections and request rates of clients. */
 final class ClientLimitOptions {
     /** The Java client reuses a connection that has been idle for up to 20 s. */
     private static final int IDLE_SECONDS_MIN = 30;
 
+    private static final int CONNECTIONS_MAX = 1_000_000;
+
+    @Option(
+            names = "--max-connections",
+            paramLabel = "N",
+            description = "Maximum number of client connections. Probes and operators have a reserve beyond it."
+                    + " Default: 12000 to 20000, as far as the heap and the limit on open files allow")
+    private @Nullable Integer totalConnections;
+
     @Option(
             names = "--client-connections",
-            defaultValue = "11000",
             paramLabel = "N",
-            description = "Maximum number of connections per client address. The server"
-                    + " accepts 12000 in total. Default: ${DEFAULT-VALUE}")
-    private int connections;
+            description = "Maximum number of connections per client address. Default: 11/12 of --max-connections")
+    private @Nullable Integer connections;
 
     @Option(
             names = "--client-requests-per-s",
@@ -48,11 +56,22 @@ final class ClientLimitOptions {
         return TimeUnit.SECONDS.toMillis(idleSeconds);
     }
 
+    int connectionsMax() {
+        if (totalConnections != null && (totalConnections < 1 || totalConnections > CONNECTIONS_MAX)) {
+            throw new IllegalArgumentException("--max-connections must be between 1 and " + CONNECTIONS_MAX);
+        }
+        return totalConnections == null ? ClientLimits.DERIVED : totalConnections;
+    }
+
     ClientLimits limits() {
-        if (connections < 1 || requestsPerSecond < 0 || mibPerSecond < 0 || mibPerSecond > 1 << 20) {
+        if ((connections != null && connections < 1)
+                || requestsPerSecond < 0
+                || mibPerSecond < 0
+                || mibPerSecond > 1 << 20) {
             throw new IllegalArgumentException("--client-connections must be at least 1,"
                     + " --client-requests-per-s at least 0, and --client-mb-per-s between 0 and " + (1 << 20));
         }
-        return new ClientLimits(connections, requestsPerSecond, mibPerSecond << 20);
+        return new ClientLimits(
+                connections == null ? ClientLimits.DERIVED : connections, requestsPerSecond, mibPerSecond << 20);
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.health.OpenFileLimit;
 import io.balsa.logging.LogQueue;
 import io.balsa.logging.Logging;
 import io.balsa.server.Host;
+import io.balsa.server.check.ConnectionCapacity;
 import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.check.StartupReport;
@@ -67,7 +68,10 @@ public final class ServerCommand implements Callable<Integer> {
         }
         ServerConfig config = config();
         if (options.isCheckOnly()) {
-            return print(withMemoryCheck(config, check(config)));
+            StartupReport report = check(config);
+            // This shell has another limit on open files than the service.
+            new ConnectionCapacity(MemoryLimits.ofThisJvm().clientBudgetBytes(), Long.MAX_VALUE).check(config, report);
+            return print(withMemoryCheck(config, report));
         }
         ServerRunner run = new ServerRunner(config, process());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ShutdownLimit.run(run::stop), "shutdown-limit"));

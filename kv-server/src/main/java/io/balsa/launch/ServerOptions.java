@@ -331,6 +331,7 @@ public final class ServerOptions {
                             advertised(configured.getOrDefault(self, raftAddress), raftAddress),
                             etcd.config()),
                     tls.config(),
+                    perClient.connectionsMax(),
                     perClient.limits(),
                     perClient.idleMillis(),
                     new ServerConfig.Access(auth, operatorToken),

@@ -28,6 +28,17 @@ final class HttpMeters {
                 Long::doubleValue);
     }
 
+    void registerConnectionLimit(int limit, LongSupplier refused) {
+        meters.gauge(
+                "balsa.http.connections.limit", "Limit on client connections", null, () -> limit, Integer::doubleValue);
+        meters.total(
+                "balsa.http.connections.refused",
+                "Client connections refused at the limit of the server or of their address",
+                null,
+                refused::getAsLong,
+                Long::doubleValue);
+    }
+
     HttpTimer timer(String method, String route) {
         return new HttpTimer(status -> meters.timer(
                 "balsa.http.requests",

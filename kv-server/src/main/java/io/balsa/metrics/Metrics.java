@@ -65,6 +65,11 @@ public final class Metrics implements AutoCloseable {
         http.registerGauges(connections, inFlight, bytes);
     }
 
+    /** Registers the limit on client connections, and the count of refused ones. Call it once. */
+    public void connectionLimit(int limit, LongSupplier refused) {
+        http.registerConnectionLimit(limit, refused);
+    }
+
     /** Registers the gauge for open calls on the etcd port. Call it once. */
     public void etcdCalls(IntSupplier open) {
         meters.gauge(

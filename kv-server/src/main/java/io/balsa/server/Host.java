@@ -1,7 +1,14 @@
 package io.balsa.server;
 
+import io.balsa.admission.ClientLimits;
+import io.balsa.health.ControlGroup;
+import io.balsa.health.OpenFileLimit;
+import io.balsa.http.HttpConfig;
 import io.balsa.logging.LogQueue;
+import io.balsa.server.check.ConnectionCapacity;
+import io.balsa.server.config.ServerConfig;
 import java.io.PrintStream;
+import java.nio.file.Path;
 
 /**
  * The resources that a server gets from its process.
@@ -15,6 +22,24 @@ public record Host(long memoryBytes, PrintStream console, Runnable onFatalError,
     /** Returns the host of an embedded server, whose fatal errors do not halt the JVM. */
     public static Host embedded(long memoryBytes) {
         return new Host(memoryBytes, System.out, () -> {}, true);
+    }
+
+    ConnectionCapacity connectionCapacity() {
+        return new ConnectionCapacity(
+                memoryBytes,
+                OpenFileLimit.of(new ControlGroup(Path.of("/"), "self"))
+                        .map(OpenFileLimit::connections)
+                        .orElse(Long.MAX_VALUE));
+    }
+
+    /** Returns the connection limit. An embedded server shares its open files, so it keeps the lowest default. */
+    int connectionsMax(ServerConfig config) {
+        if (config.connectionsMax() != ClientLimits.DERIVED) {
+            return config.connectionsMax();
+        }
+        return isEmbedded
+                ? HttpConfig.CONNECTIONS_DEFAULT
+                : connectionCapacity().defaultLimit(config);
     }
 
     /** Prints to the console without blocking. It usually shares its reader with the log. */

@@ -320,7 +320,9 @@ public final class Server implements AutoCloseable {
                         config.access().authEnabled(),
                         tls::expiry,
                         listeners.raftAddress().toString(),
-                        config.sharedSettings()),
+                        config.sharedSettings(),
+                        shared.budgets()::connections,
+                        shared.budgets().limits().connectionsMax()),
                 shared.store(),
                 new RaftLeaderTransfer(vertx, forwarding, false),
                 new TransportMemberProbe(peers.transport()),
@@ -349,7 +351,7 @@ public final class Server implements AutoCloseable {
      */
     public static Server start(ServerConfig config, Host host, int quarantineCount)
             throws IOException, InterruptedException {
-        StartupCheck.beforeStart(config);
+        StartupCheck.beforeStart(config, host.connectionCapacity());
         CloseStack closeStack = new CloseStack(config.id());
         try {
             Server server = new Server(config, host, quarantineCount, closeStack);
@@ -423,8 +425,9 @@ public final class Server implements AutoCloseable {
     }
 
     private HttpConfig httpConfig() {
+        int connectionsMax = host.connectionsMax(config);
         return HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes())
-                .withPerClient(config.perClient())
+                .withLimits(connectionsMax, config.perClient().within(connectionsMax))
                 .withIdleMillisMax(config.idleMillisMax());
     }
 

@@ -38,13 +38,13 @@ final class ClientLimitersTest {
 
     @Test
     void onlyTheOldestDisconnectedClientsAreForgottenAtTheLimit() throws UnknownHostException {
-        connect(-2);
+        ClientLimiter connected = connect(-2);
         ClientLimiter oldest = visit(-1, 1_000, 0);
         for (int client = 1; client <= ClientLimiters.DISCONNECTED_MAX; client++) {
             visit(client, 1_000, 0);
         }
         assertThat(connect(-1)).isNotSameAs(oldest);
-        assertThat(connect(-2)).isSameAs(ClientLimiter.REFUSED);
+        assertThat(connect(-2)).isSameAs(connected);
         assertThatThrownBy(connect(ClientLimiters.DISCONNECTED_MAX / 2)::countRequest)
                 .isInstanceOf(OverloadException.class);
     }

@@ -21,7 +21,8 @@ class ClientLimitsTest {
 
     private static TestServer server(int connections, long requestsPerSecond, long bytesPerSecond) {
         return new TestServer(
-                HttpConfig.localhost(0).withPerClient(new ClientLimits(connections, requestsPerSecond, bytesPerSecond)),
+                HttpConfig.localhost(0)
+                        .withLimits(100, new ClientLimits(connections, requestsPerSecond, bytesPerSecond)),
                 1);
     }
 
@@ -30,7 +31,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void onlyTheConnectionAboveThePerClientLimitIsClosed() throws IOException {
+    void onlyTheConnectionAboveThePerClientLimitIsRefused() throws IOException {
         try (TestServer server = server(2, 0, 0)) {
             List<RawConnection> open = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -39,6 +40,9 @@ class ClientLimitsTest {
                 open.add(wire);
             }
             try (RawConnection third = new RawConnection(server.port)) {
+                assertThat(third.send(GET).readResponse())
+                        .startsWith("HTTP/1.1 503 ")
+                        .contains("--client-connections");
                 assertThat(third.isClosedByServer()).isTrue();
             }
             try (RawConnection other = new RawConnection(OTHER, server.port)) {

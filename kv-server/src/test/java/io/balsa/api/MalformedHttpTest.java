@@ -382,33 +382,4 @@ class MalformedHttpTest {
             assertThatThrownBy(() -> new RawConnection(stopping.port)).isInstanceOf(ConnectException.class);
         }
     }
-
-    @Test
-    void connectionsAboveTheConnectionLimitAreClosed() throws IOException {
-        RawConnection[] wires = new RawConnection[60];
-        int served = 0;
-        try {
-            for (int i = 0; i < wires.length; i++) {
-                wires[i] = wire();
-            }
-            for (RawConnection wire : wires) {
-                try {
-                    served += wire.send("GET /v1/limits HTTP/1.1\r\n" + HOST + "\r\n")
-                                    .readResponse()
-                                    .isEmpty()
-                            ? 0
-                            : 1;
-                } catch (IOException closed) {
-                    // As it should be for some.
-                }
-            }
-        } finally {
-            for (RawConnection wire : wires) {
-                wire.close();
-            }
-        }
-        assertThat(served).isBetween(1, 50);
-        // The server hears of it a little later, and the next test has no room until then.
-        await().until(() -> server.metrics.scrape(null).text().contains("balsa_http_connections 0.0"));
-    }
 }

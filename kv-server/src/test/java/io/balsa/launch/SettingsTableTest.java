@@ -109,7 +109,11 @@ final class SettingsTableTest {
             case "--log-map-gb", "--state-map-gb", "--min-free-mb", "--watch-mb", "--write-buffer-mb" -> "2";
             case "--heartbeat-ms", "--quota-mb", "--leader-priority", "--slow-commit-ms", "--snapshot-mb-per-s" -> "70";
             case "--compact-entries", "--compact-mb", "--compact-minutes", "--compact-tail" -> "80";
-            case "--client-connections", "--client-requests-per-s", "--client-mb-per-s", "--client-idle-s" -> "90";
+            case "--max-connections",
+                    "--client-connections",
+                    "--client-requests-per-s",
+                    "--client-mb-per-s",
+                    "--client-idle-s" -> "90";
             default -> throw new AssertionError("add a sample value for " + setting);
         };
     }

@@ -213,7 +213,7 @@ final class StartupCheckTest {
         "--quota-mb, 2048",
         "--compact-mb, 2048",
         "--compact-tail, 100001",
-        "--client-connections, 12001",
+        "--client-connections, 20001",
         "--advertise-http, localhost:8081",
         "--audit-log, .",
         "--peers, n1=127.0.0.1:1"

@@ -108,6 +108,7 @@ final class MetricsPage {
             metrics.transport(() -> new TransportTotals(0, 0, 0, 0, 0, 0, 0, 0, 0));
             metrics.tls("http", () -> 0, () -> 0, () -> 0, () -> 0);
             metrics.http(() -> 0, () -> 0, () -> 0);
+            metrics.connectionLimit(0, () -> 0);
             metrics.httpTimer("GET", "/metrics").record(200, 0);
             metrics.responseMemory(() -> 0, () -> 0);
             metrics.etcdCalls(() -> 0);

@@ -63,6 +63,7 @@ final class ServerTest {
                                 HostAndPort.create("127.0.0.1", 0),
                                 ServerConfig.Etcd.OFF),
                         ServerConfig.Tls.NONE,
+                        ClientLimits.DERIVED,
                         ClientLimits.DEFAULT,
                         60_000,
                         ServerConfig.Access.OPEN,

@@ -1,9 +1,11 @@
 package io.balsa.api.support;
 
+import io.balsa.http.HttpConfig;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,18 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
  * @param raftAddress the address that it advertises to other servers, or null if it is unknown
  * @param shared the settings that must be equal on all members, by option name
+ * @param connections returns the number of client connections
  */
 public record LocalSettings(
         String directoryId,
         boolean hasAuthSetting,
         Supplier<@Nullable Instant> certificateExpiry,
         @Nullable String raftAddress,
-        Map<String, String> shared) {
+        Map<String, String> shared,
+        IntSupplier connections,
+        int connectionsMax) {
     public LocalSettings {
         shared = Collections.unmodifiableMap(new TreeMap<>(shared));
     }
 
     public LocalSettings(String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {
-        this(directoryId, hasAuthSetting, certificateExpiry, null, Map.of());
+        this(directoryId, hasAuthSetting, certificateExpiry, null, Map.of(), () -> 0, HttpConfig.CONNECTIONS_DEFAULT);
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.server.check;
 
 import static io.balsa.logging.ServerLog.LOG;
 
-import io.balsa.http.HttpConfig;
+import io.balsa.admission.ClientLimits;
 import io.balsa.logging.ShellWords;
 import io.balsa.node.StorageException;
 import io.balsa.node.loop.Compaction;
@@ -63,8 +63,9 @@ public final class StartupCheck {
     }
 
     /** Runs the checks and logs notes and warnings. Throws an IOException that lists the errors, if any. */
-    public static void beforeStart(ServerConfig config) throws IOException {
+    public static void beforeStart(ServerConfig config, ConnectionCapacity capacity) throws IOException {
         StartupReport report = run(config);
+        capacity.check(config, report);
         log(report);
         List<Item> errors = report.of(Severity.ERROR);
         if (!errors.isEmpty()) {
@@ -260,12 +261,14 @@ public final class StartupCheck {
                     "at most " + tailMax + " entries are kept, half of --compact-entries",
                     "Raise --compact-entries.");
         }
-        int connectionsMax = HttpConfig.localhost(0).connectionsMax();
+        int connectionsMax = config.connectionsMax() == ClientLimits.DERIVED
+                ? ConnectionCapacity.DEFAULT_MAX
+                : config.connectionsMax();
         if (config.perClient().connectionsMax() > connectionsMax) {
             report.ignored(
                     "--client-connections",
-                    "a server accepts " + connectionsMax + " connections in total",
-                    "Lower it, and spread the clients over the servers.");
+                    "the server accepts at most " + connectionsMax + " connections in total",
+                    "Lower it, or raise --max-connections.");
         }
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one server.
  *
  * @param tls the encryption of its ports
+ * @param connectionsMax the limit on client connections, or {@link ClientLimits#DERIVED} for the default
  * @param perClient the limits for each client address
  * @param idleMillisMax the timeout of an idle client connection
  * @param access the authentication settings
@@ -33,6 +34,7 @@ public record ServerConfig(
         Cluster cluster,
         Addresses addresses,
         Tls tls,
+        int connectionsMax,
         ClientLimits perClient,
         long idleMillisMax,
         Access access,
@@ -68,6 +70,7 @@ public record ServerConfig(
                 new Addresses(
                         http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft(), addresses.etcd()),
                 tls,
+                connectionsMax,
                 perClient,
                 idleMillisMax,
                 access,

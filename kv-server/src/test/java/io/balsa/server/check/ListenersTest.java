@@ -48,6 +48,7 @@ final class ListenersTest {
                         HostAndPort.parseAuthority(raftAddress, -1),
                         ServerConfig.Etcd.OFF),
                 tls,
+                ClientLimits.DERIVED,
                 ClientLimits.DEFAULT,
                 60_000,
                 ServerConfig.Access.OPEN,

@@ -1,0 +1,57 @@
+package io.balsa.server.check;
+
+import io.balsa.health.OpenFileLimit;
+import io.balsa.http.HttpConfig;
+import io.balsa.server.config.ServerConfig;
+
+/**
+ * How many client connections a process has the resources for. It gives {@code --max-connections} its default, and
+ * checks a configured value. The lowest default is always allowed.
+ *
+ * @param memoryBytes the budget for clients, of which connections may use half
+ * @param byOpenFiles the connections that the limit on open files allows
+ */
+public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
+    static final int DEFAULT_MAX = 20_000;
+
+    /** The heap that a connection with a watch retains. It was measured at 5.5 KB, and TLS adds 5.3 KB. */
+    private static final int PLAIN_BYTES = 6 << 10;
+
+    private static final int TLS_BYTES = 11 << 10;
+
+    /** Returns the default limit of a standalone server. */
+    public int defaultLimit(ServerConfig config) {
+        long allowed = Math.min(memoryBytes / 2 / bytesPerConnection(config), byOpenFiles);
+        return (int) Math.max(HttpConfig.CONNECTIONS_DEFAULT, Math.min(DEFAULT_MAX, allowed));
+    }
+
+    /** Reports an error for each resource that the configured limit exceeds. */
+    public void check(ServerConfig config, StartupReport report) {
+        int limit = config.connectionsMax();
+        if (limit <= HttpConfig.CONNECTIONS_DEFAULT) {
+            return;
+        }
+        long neededBytes = 2L * limit * bytesPerConnection(config);
+        if (neededBytes > memoryBytes) {
+            report.error(
+                    "little-memory",
+                    "--max-connections",
+                    limit + " connections need " + ((neededBytes >> 20) + 1)
+                            + " MiB of usable heap, but this server has " + (memoryBytes >> 20),
+                    "Lower it, or raise BALSA_HEAP and the container's memory. For an embedded node, raise memoryMib.");
+        }
+        if (limit > byOpenFiles) {
+            report.error(
+                    "few-open-files",
+                    "--max-connections",
+                    limit + " connections need " + (limit + OpenFileLimit.OTHER_FILES)
+                            + " open files, but the limit is " + (byOpenFiles + OpenFileLimit.OTHER_FILES),
+                    "Lower it, or raise the hard limit with LimitNOFILE in the server's systemd unit, or with nofile in"
+                            + " /etc/security/limits.conf or the container's settings.");
+        }
+    }
+
+    private static int bytesPerConnection(ServerConfig config) {
+        return config.tls().http() == null ? PLAIN_BYTES : TLS_BYTES;
+    }
+}

@@ -1,0 +1,138 @@
+package io.balsa.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.admission.ClientLimits;
+import io.balsa.admission.ConnectionReserve;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.http.HttpConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A server whose two connections are in use. */
+final class ConnectionReserveTest {
+    private static final String REFUSED = "\"code\":\"too_many_connections\"";
+
+    private final TestServer server = new TestServer(HttpConfig.localhost(0).withLimits(2, ClientLimits.DEFAULT), 1);
+    private final List<RawConnection> wires = new ArrayList<>();
+
+    @BeforeEach
+    void fill() throws IOException {
+        for (int i = 0; i < 2; i++) {
+            assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (RawConnection wire : wires) {
+            wire.close();
+        }
+        server.close();
+    }
+
+    private RawConnection connect() throws IOException {
+        RawConnection wire = new RawConnection(server.port);
+        wires.add(wire);
+        return wire;
+    }
+
+    private static String request(String line, String... headers) {
+        return line + " HTTP/1.1\r\nHost: h\r\n" + String.join("", headers) + "\r\n";
+    }
+
+    private String metrics() {
+        return server.metrics.scrape(null).text();
+    }
+
+    @Test
+    void everyRouteIsServedToOperatorsOrRefusedAndItsConnectionClosed() throws IOException {
+        Set<RoutePermission> ofOperators = EnumSet.of(
+                RoutePermission.NOTHING, RoutePermission.VIEW, RoutePermission.BACKUP, RoutePermission.OPERATE);
+        assertThat(server.permissions).containsKeys("GET /livez", "GET /v1/watch");
+        for (Map.Entry<String, ?> route : server.permissions.entrySet()) {
+            RawConnection wire = connect();
+            String response = wire.send(request(route.getKey().replaceAll("\\{.*?}", "1")))
+                    .readResponse();
+            boolean isServed = ofOperators.contains(route.getValue())
+                    ? !route.getKey().equals("GET /version")
+                    : route.getKey().equals("GET /v1/history");
+            assertThat(response.contains(REFUSED)).as(route.getKey()).isEqualTo(!isServed);
+            assertThat(response).as(route.getKey()).containsIgnoringCase("connection: close");
+        }
+    }
+
+    @Test
+    void refusalNamesTheLimitAndNothingIsApplied() throws IOException {
+        RawConnection wire = connect();
+        String put = request("PUT /v1/kv/a", "Content-Length: 1\r\n") + "x";
+        assertThat(wire.send(put + put).readResponse())
+                .startsWith("HTTP/1.1 503 ")
+                .contains(REFUSED, "limit of 2 connections", "--max-connections", "\"outcome\":\"not_applied\"");
+        assertThat(wire.isClosedByServer()).isTrue();
+        assertThat(server.node.writes()).isZero();
+        assertThat(metrics())
+                .contains(
+                        "balsa_http_connections 2.0",
+                        "balsa_http_connections_limit 2.0",
+                        "balsa_http_connections_refused_total 1.0");
+    }
+
+    @Test
+    void invalidRequestsAreRefusedLikeOthers() throws IOException {
+        for (String line : List.of("GET /v1/kv/a?probe", "GET /unknown", "PATCH /livez")) {
+            assertThat(connect().send(request(line)).readResponse()).contains(REFUSED);
+        }
+    }
+
+    @Test
+    void statusIsServedOnlyToACallerThatWillNotStay() throws IOException {
+        for (String line : List.of("GET /v1/status", "GET /version")) {
+            assertThat(connect().send(request(line)).readResponse()).contains(REFUSED);
+            assertThat(connect().send(request(line, "Connection: close\r\n")).readResponse())
+                    .startsWith("HTTP/1.1 200 ");
+        }
+    }
+
+    @Test
+    void silentClientsDisplaceEachOtherButNeitherProbesNorAdmittedClients() throws IOException {
+        server.node.hold();
+        RawConnection operator = connect().send(request("DELETE /v1/roles/r"));
+        await().until(() -> metrics().contains("balsa_http_in_flight_requests 1.0"));
+        RawConnection oldest = connect();
+        for (int i = 0; i < ConnectionReserve.SIZE; i++) {
+            connect();
+        }
+        assertThat(connect().send(request("GET /livez")).readResponse()).startsWith("HTTP/1.1 200 ");
+        assertThat(oldest.isClosedByServer()).isTrue();
+        server.node.release();
+        assertThat(operator.readResponse()).startsWith("HTTP/1.1 ").doesNotContain(REFUSED);
+        assertThat(wires.get(0).send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
+    }
+
+    @Test
+    void servedConnectionsLeaveTheReserve() throws IOException {
+        for (int i = 0; i <= ConnectionReserve.SIZE; i++) {
+            try (RawConnection probe = new RawConnection(server.port)) {
+                assertThat(probe.send(request("GET /livez")).readResponse()).startsWith("HTTP/1.1 200 ");
+            }
+        }
+    }
+
+    @Test
+    void aClosedConnectionMakesRoomForAnother() throws IOException {
+        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains(REFUSED);
+        wires.get(0).close();
+        await().until(() -> metrics().contains("balsa_http_connections 1.0"));
+        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
+        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains(REFUSED);
+    }
+}

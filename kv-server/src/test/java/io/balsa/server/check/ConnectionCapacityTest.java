@@ -1,0 +1,63 @@
+package io.balsa.server.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.server.config.ServerConfig;
+import io.balsa.testkit.LocalNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ConnectionCapacityTest {
+    @TempDir
+    Path directory;
+
+    private ServerConfig config(boolean hasTls, String option) throws IOException {
+        LocalNode node = new LocalNode(directory, "n1");
+        return hasTls ? node.config(option, "--tls-cert=c", "--tls-key=k", "--tls-ca=a") : node.config(option);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "250, 64536, false, 20000",
+        "250, 64536, true, 12000",
+        "500, 64536, true, 20000",
+        "192, 64536, false, 16384",
+        "250, 15000, false, 15000",
+        "32, 24, false, 12000"
+    })
+    void defaultFollowsTheResourcesAndIsNeverBelowTwelveThousand(long mib, long files, boolean hasTls, int expected)
+            throws IOException {
+        assertThat(new ConnectionCapacity(mib << 20, files).defaultLimit(config(hasTls, "--quota-mb=1")))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "32, 24, true, 12000, ''",
+        "500, 40000, false, 40000, ''",
+        "500, 40000, true, 40000, little-memory",
+        "500, 39999, false, 40000, few-open-files"
+    })
+    void aConfiguredLimitNeedsMemoryAndOpenFiles(long mib, long files, boolean hasTls, int limit, String error)
+            throws IOException {
+        StartupReport report = new StartupReport();
+        new ConnectionCapacity(mib << 20, files).check(config(hasTls, "--max-connections=" + limit), report);
+        assertThat(report.of(StartupReport.Severity.ERROR))
+                .extracting(StartupReport.Item::name)
+                .containsExactly(error.isEmpty() ? new String[0] : new String[] {error});
+    }
+
+    @Test
+    void aServerDoesNotStartWithALimitThatItCannotHold() throws IOException {
+        try (LocalNode node = new LocalNode(directory, "n1")) {
+            node.limitMemory(256 << 20);
+            assertThatThrownBy(() -> node.start("--max-connections=30000"))
+                    .hasMessageContainingAll("--max-connections", "352 MiB", "BALSA_HEAP");
+        }
+    }
+}
