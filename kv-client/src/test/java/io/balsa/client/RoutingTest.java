@@ -83,6 +83,20 @@ final class RoutingTest {
     }
 
     @Test
+    void writesStayWithAFollowerWhileTheLeaderIsFull() throws Exception {
+        FakeServer full = server(request -> Response.problem(503, "too_many_connections", "not_applied", true));
+        FakeServer follower = follower(full);
+        BalsaClient client =
+                new ManualClock().client(full.url(), follower.url()).build();
+        opened.add(0, client);
+        for (int i = 0; i < 10; i++) {
+            assertThat(client.putAsync("k", "v").get().modRevision()).isEqualTo(1);
+        }
+        assertThat(full.requests().stream().filter(request -> !request.method().equals("GET")))
+                .hasSizeLessThanOrEqualTo(1);
+    }
+
+    @Test
     void foreignClusterAtTheLeadersAddressReceivesNoWritesOrAuthToken() throws Exception {
         FakeServer foreign = leader("theirs");
         BalsaClient client =

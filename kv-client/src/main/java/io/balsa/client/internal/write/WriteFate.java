@@ -221,7 +221,9 @@ public final class WriteFate {
             return Step.RESEND;
         }
         if (problem.retryable()) {
-            return turnedAway(attempt, Step.BACK_OFF);
+            // A full server stays full, but another one can forward the request.
+            boolean isFull = problem.code().equals("too_many_connections");
+            return turnedAway(attempt, isFull ? Step.TRY_NEXT_SERVER : Step.BACK_OFF);
         }
         return problem.code().equals(Problem.UNAUTHENTICATED) ? Step.RELOAD_TOKEN : Step.FAIL;
     }
