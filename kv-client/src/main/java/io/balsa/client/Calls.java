@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import java.util.Map;
 import io.balsa.client.internal.call.BatchingSender;
 import io.balsa.client.internal.call.CallFuture;
 import io.balsa.client.internal.call.ObservedCall;
@@ -61,6 +62,9 @@ final class Calls implements AutoCloseable {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
+    /** The calls that wait for a lock, with the time at which each queue entry was requested. */
+    private final Map<Invocation<?>, Long> lockWaits = new ConcurrentHashMap<>();
+
     private final Invocation.Shared shared;
     private final LeaderMonitor leaderMonitor;
     private final Watches watches;
@@ -150,7 +154,8 @@ final class Calls implements AutoCloseable {
                 ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
-        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, clock);
+        MemberDiscovery discovery =
+                new MemberDiscovery(endpoints, transport, rawTransport, clock, () -> !lockWaits.isEmpty());
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
             if (isSlow) {
@@ -162,7 +167,7 @@ final class Calls implements AutoCloseable {
         LeaderSearch leaderSearch = new LeaderSearch(endpoints, transport, rawTransport, clock);
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
         this.shared = new Invocation.Shared(leaderSearch, statusCheck, credentials, clock);
-        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
+        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, lockWaits, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(clock, threads);
         this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor);
@@ -211,23 +216,22 @@ final class Calls implements AutoCloseable {
      * and must not block.
      */
     <T> CompletableFuture<T> startInternal(Call<T> call) {
-        return startInternal(call, Sender.unbatched(transport::open));
-    }
-
-    /** Starts a background long-polling call on a dedicated connection. */
-    <T> CompletableFuture<T> startLongPoll(Call<T> call) {
-        return startInternal(
-                call,
-                (endpoint, operation, cluster) -> new LongPoll(
-                        () -> transport.stream(
-                                endpoint, operation.request().get().expecting(cluster)),
-                        call.options().deadline(),
-                        clock));
-    }
-
-    private <T> CompletableFuture<T> startInternal(Call<T> call, Sender own) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, own, observed), observed, null);
+        return begin(invocation(call, endpoints, Sender.unbatched(transport::open), observed), observed, null);
+    }
+
+    /** Starts a background call that waits for a lock, on a dedicated connection. */
+    <T> CompletableFuture<T> startLongPoll(Call<T> call, long queuedAtNanos) {
+        Sender own = (endpoint, operation, cluster) -> new LongPoll(
+                () -> transport.stream(endpoint, operation.request().get().expecting(cluster)),
+                call.options().deadline(),
+                clock);
+        ObservedCall observed = observers.callStarted(call.operation(), true);
+        Invocation<T> invocation = invocation(call, endpoints, own, observed);
+        CompletableFuture<T> poll = begin(invocation, observed, null);
+        lockWaits.put(invocation, queuedAtNanos);
+        var unused = poll.whenComplete((result, failure) -> lockWaits.remove(invocation));
+        return poll;
     }
 
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */

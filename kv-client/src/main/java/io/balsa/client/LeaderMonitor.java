@@ -36,14 +36,16 @@ final class LeaderMonitor {
     private final Endpoints endpoints;
     private final LeaderSearch search;
     private final Set<Invocation<?>> inFlight;
+    private final Map<Invocation<?>, Long> lockWaits;
     private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
     private volatile long armedAtNanos;
     /** The unresponsive servers for which a leader search is running, or has just ended. */
     private final Set<Endpoint> searchingFor = ConcurrentHashMap.newKeySet();
 
-    /** Creates a monitor that observes {@code inFlight}, a set that the caller keeps up to date. */
-    LeaderMonitor(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> inFlight, Scheduler timer) {
+    /** Creates a monitor that observes {@code inFlight} and {@code lockWaits}, which the caller keeps up to date. */
+    LeaderMonitor(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> inFlight, Map<Invocation<?>, Long> lockWaits, Scheduler timer) {
+        this.lockWaits = lockWaits;
         this.endpoints = endpoints;
         this.search = search;
         this.inFlight = inFlight;
@@ -74,13 +76,13 @@ final class LeaderMonitor {
             return;
         }
         Map<Endpoint, Long> waitingSince = new HashMap<>();
+        long now = timer.nanoTime();
         for (Invocation<?> call : inFlight) {
             Invocation.Waiting waiting = call.waiting(endpoints);
-            if (waiting != null) {
+            if (waiting != null && !isSilenceExpected(call, waiting.on(), now)) {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
-        long now = timer.nanoTime();
         waitingSince.forEach((endpoint, since) -> {
             if (now - since > UNRESPONSIVE_AFTER.toNanos()
                     && endpoints.nanosSinceResponse(endpoint, now) > UNRESPONSIVE_AFTER.toNanos()) {
@@ -88,6 +90,18 @@ final class LeaderMonitor {
             }
         });
         callStarted();
+    }
+
+    /**
+     * Returns whether the call waits for a lock, and gives no reason yet to suspect its server. The searches for it become
+     * rarer as it ages, because thousands of standby candidates would otherwise overload the cluster. A hung leader is then
+     * noticed by the next renewal, or by the newer term in the status poll.
+     */
+    private boolean isSilenceExpected(Invocation<?> call, Endpoint server, long nowNanos) {
+        Long queuedAtNanos = lockWaits.get(call);
+        return queuedAtNanos != null
+                && endpoints.nanosSinceResponse(server, nowNanos) < (nowNanos - queuedAtNanos) / 2
+                && !endpoints.isBehind(server);
     }
 
     private static long earlier(long one, long other) {

@@ -141,8 +141,8 @@ final class Leases implements AutoCloseable {
         return calls.startInternal(call);
     }
 
-    <T> CompletableFuture<T> startLongPoll(Calls.Call<T> call) {
-        return calls.startLongPoll(call);
+    <T> CompletableFuture<T> startLongPoll(Calls.Call<T> call, long queuedAtNanos) {
+        return calls.startLongPoll(call, queuedAtNanos);
     }
 
     /**

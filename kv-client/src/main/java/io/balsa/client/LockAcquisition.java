@@ -212,7 +212,7 @@ final class LockAcquisition {
         }
         Calls.Call<Holder> call = LockCalls.await(lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), options)
                 .onlyIn(entry.grantor());
-        CompletableFuture<Holder> next = leases.startLongPoll(call);
+        CompletableFuture<Holder> next = leases.startLongPoll(call, requestedAtNanos);
         poll = next;
         // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll
         // would otherwise keep retrying until its own, much later deadline.

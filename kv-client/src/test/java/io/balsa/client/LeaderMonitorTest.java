@@ -305,6 +305,31 @@ final class LeaderMonitorTest {
     }
 
     /** The first one takes in everything and answers nothing until {@link #resumed}. */
+    @Test
+    void aLongLockWaitCausesFewSearchesAndStillLeavesAHungLeader() throws Exception {
+        FakeLocks locks = new FakeLocks();
+        long holder = locks.enqueue();
+        first.script(request -> request.target().equals("/v1/status") ? status("leader") : locks.respond(request));
+        int earlier = first.requests().size();
+        CompletableFuture<Held> held = client.lock("job").acquireAsync(Duration.ofMinutes(1));
+        Await.until(() -> count(first, earlier, "keepalive") >= 4);
+        // One search for every 100 ms of silence would be more than 20.
+        assertThat(count(first, earlier, "/v1/status")).isLessThan(12);
+
+        stop();
+        second.script(request -> request.target().equals("/v1/status") ? status("leader") : locks.respond(request));
+        Await.until(() -> count(second, 0, "place=") > 0);
+        locks.revoke(holder);
+        assertThat(held.get().fence()).isEqualTo(holder + 1);
+    }
+
+    private static long count(FakeServer server, int skipped, String text) {
+        return server.requests().stream()
+                .skip(skipped)
+                .filter(request -> request.target().contains(text))
+                .count();
+    }
+
     private void stop() {
         first.script(request -> {
             resumed.await();

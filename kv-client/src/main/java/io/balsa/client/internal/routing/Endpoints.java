@@ -159,7 +159,8 @@ public final class Endpoints {
         }
     }
 
-    private boolean isBehind(Endpoint endpoint) {
+    /** Returns whether another server has reported a later term than the endpoint did last. */
+    public boolean isBehind(Endpoint endpoint) {
         long term = termAt(endpoint);
         return term >= 0 && isOutdated(term);
     }

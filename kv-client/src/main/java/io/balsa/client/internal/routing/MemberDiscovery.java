@@ -6,13 +6,16 @@ import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps {@link Endpoints} up to date with the cluster's members, in the background. An advertised address is added only
@@ -36,6 +39,7 @@ public final class MemberDiscovery {
     private final HttpTransport authenticated;
     private final HttpTransport anonymous;
     private final Scheduler timer;
+    private final BooleanSupplier isWaitingForLock;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
     private volatile long notBeforeNanos;
@@ -43,7 +47,13 @@ public final class MemberDiscovery {
     private volatile long dueNanos;
     private volatile boolean started;
 
-    public MemberDiscovery(Endpoints endpoints, HttpTransport authenticated, HttpTransport anonymous, Scheduler timer) {
+    public MemberDiscovery(
+            Endpoints endpoints,
+            HttpTransport authenticated,
+            HttpTransport anonymous,
+            Scheduler timer,
+            BooleanSupplier isWaitingForLock) {
+        this.isWaitingForLock = isWaitingForLock;
         this.endpoints = endpoints;
         this.authenticated = authenticated;
         this.anonymous = anonymous;
@@ -93,7 +103,7 @@ public final class MemberDiscovery {
 
     /** Queries the servers in turn until one knows a leader, and thus has a recent member list. */
     private void queryNext(Set<Endpoint> tried) {
-        Endpoint server = endpoints.choose(true, tried);
+        Endpoint server = next(tried);
         if (server == null || !endpoints.all().contains(server)) {
             refreshing.set(false);
             return;
@@ -119,6 +129,25 @@ public final class MemberDiscovery {
             }
             refreshing.set(false);
         });
+    }
+
+    /**
+     * Prefers the leader, which keeps a connection open for the next write. A client that waits for a lock prefers a
+     * follower, because its renewals and its wait already take two of the leader's connections.
+     */
+    private @Nullable Endpoint next(Set<Endpoint> tried) {
+        if (isWaitingForLock.getAsBoolean()) {
+            Set<Endpoint> skipped = new HashSet<>(tried);
+            List<Endpoint> known = endpoints.all();
+            known.stream()
+                    .filter(server -> server.equals(endpoints.leader()) || !endpoints.isUsable(server))
+                    .forEach(skipped::add);
+            Endpoint follower = endpoints.choose(false, skipped);
+            if (follower != null && known.contains(follower)) {
+                return follower;
+            }
+        }
+        return endpoints.choose(true, tried);
     }
 
     private void probe(Endpoint member, String clusterId) {
