@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import java.util.Map;
 import io.balsa.client.internal.call.BatchingSender;
 import io.balsa.client.internal.call.CallFuture;
 import io.balsa.client.internal.call.ObservedCall;
@@ -27,6 +26,7 @@ import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -241,8 +241,12 @@ final class Invocation<T> {
         return phase != Phase.ENDED;
     }
 
-    /** The server that a call waits for. */
-    record Waiting(Endpoint on, long sinceNanos) {}
+    /**
+     * The server that a call waits for.
+     *
+     * @param spareNanos how long the call can wait without harm, which is 0 unless it is a renewal
+     */
+    record Waiting(Endpoint on, long sinceNanos, long spareNanos) {}
 
     /**
      * Returns the server that this call is waiting for, or null if no attempt is in flight. Also returns null for calls
@@ -251,8 +255,9 @@ final class Invocation<T> {
      */
     synchronized @Nullable Waiting waiting(Endpoints among) {
         boolean mayFailOver = endpoints == among && !operation.isTransfer();
+        long spareNanos = operation.isRenewal() ? call.options().deadline().toNanos() / 8 : 0;
         return phase == Phase.AWAITING_RESPONSE && current != null && mayFailOver
-                ? new Waiting(current.endpoint(), current.sentAtNanos)
+                ? new Waiting(current.endpoint(), current.sentAtNanos, spareNanos)
                 : null;
     }
 

@@ -29,6 +29,14 @@ final class LeaderMonitor {
     /** The pause after a search has found another leader, while writes still wait for the unresponsive one. */
     private static final Duration SEARCH_PAUSE = Duration.ofMillis(250);
 
+    /**
+     * After a search has only confirmed a slow leader, the next one waits this many times as long as it took. The
+     * searches of many clients would otherwise keep an overloaded leader slow.
+     */
+    private static final int CONFIRMED_PAUSE_TIMES = 8;
+
+    private static final Duration CONFIRMED_PAUSE_MAX = Duration.ofSeconds(10);
+
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
@@ -44,7 +52,12 @@ final class LeaderMonitor {
     private final Set<Endpoint> searchingFor = ConcurrentHashMap.newKeySet();
 
     /** Creates a monitor that observes {@code inFlight} and {@code lockWaits}, which the caller keeps up to date. */
-    LeaderMonitor(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> inFlight, Map<Invocation<?>, Long> lockWaits, Scheduler timer) {
+    LeaderMonitor(
+            Endpoints endpoints,
+            LeaderSearch search,
+            Set<Invocation<?>> inFlight,
+            Map<Invocation<?>, Long> lockWaits,
+            Scheduler timer) {
         this.lockWaits = lockWaits;
         this.endpoints = endpoints;
         this.search = search;
@@ -79,7 +92,7 @@ final class LeaderMonitor {
         long now = timer.nanoTime();
         for (Invocation<?> call : inFlight) {
             Invocation.Waiting waiting = call.waiting(endpoints);
-            if (waiting != null && !isSilenceExpected(call, waiting.on(), now)) {
+            if (waiting != null && !isSilenceHarmless(call, waiting, now)) {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
@@ -93,15 +106,17 @@ final class LeaderMonitor {
     }
 
     /**
-     * Returns whether the call waits for a lock, and gives no reason yet to suspect its server. The searches for it become
-     * rarer as it ages, because thousands of standby candidates would otherwise overload the cluster. A hung leader is then
-     * noticed by the next renewal, or by the newer term in the status poll.
+     * Returns whether a background call gives no reason yet for a search, which thousands of idle clients would otherwise
+     * start at the same time. A renewal has time to spare, and the searches for a lock wait become rarer as it ages. A hung
+     * leader is then noticed by the next renewal, or by the newer term in the status poll.
      */
-    private boolean isSilenceExpected(Invocation<?> call, Endpoint server, long nowNanos) {
+    private boolean isSilenceHarmless(Invocation<?> call, Invocation.Waiting waiting, long nowNanos) {
+        long silentNanos = endpoints.nanosSinceResponse(waiting.on(), nowNanos);
         Long queuedAtNanos = lockWaits.get(call);
-        return queuedAtNanos != null
-                && endpoints.nanosSinceResponse(server, nowNanos) < (nowNanos - queuedAtNanos) / 2
-                && !endpoints.isBehind(server);
+        boolean isHarmless = queuedAtNanos == null
+                ? Math.min(silentNanos, nowNanos - waiting.sinceNanos()) < waiting.spareNanos()
+                : silentNanos < (nowNanos - queuedAtNanos) / 2;
+        return isHarmless && !endpoints.isBehind(waiting.on());
     }
 
     private static long earlier(long one, long other) {
@@ -113,13 +128,15 @@ final class LeaderMonitor {
             return;
         }
         try {
-            long graceEndNanos = timer.nanoTime() + gracePeriod(unresponsive).toNanos();
+            long startNanos = timer.nanoTime();
+            long graceEndNanos = startNanos + gracePeriod(unresponsive).toNanos();
             search.find(found -> {
                 Endpoint leader = found.server();
-                if (unresponsive.equals(leader) || !found.leads()) {
-                    searchingFor.remove(unresponsive);
+                if (found.leads()) {
+                    Duration pause = unresponsive.equals(leader) ? confirmedPause(startNanos) : SEARCH_PAUSE;
+                    timer.arm(pause, () -> searchingFor.remove(unresponsive));
                 } else {
-                    timer.arm(SEARCH_PAUSE, () -> searchingFor.remove(unresponsive));
+                    searchingFor.remove(unresponsive);
                 }
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
                     moveFrom(unresponsive, leader, found, graceEndNanos);
@@ -136,6 +153,14 @@ final class LeaderMonitor {
             searchingFor.remove(unresponsive);
             throw failure;
         }
+    }
+
+    private Duration confirmedPause(long searchStartNanos) {
+        Duration took = Duration.ofNanos(timer.nanoTime() - searchStartNanos);
+        // A prompt response means that the leader is waiting for its disk or its followers, and is not overloaded.
+        return took.compareTo(UNRESPONSIVE_AFTER) < 0
+                ? Duration.ZERO
+                : TimeLimit.min(took.multipliedBy(CONFIRMED_PAUSE_TIMES), CONFIRMED_PAUSE_MAX);
     }
 
     /**

@@ -19,6 +19,9 @@ import java.util.function.Function;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 final class Leases implements AutoCloseable {
+    /** Up to this many leases can take turns on one connection. */
+    private static final int FEW_LEASES = 8;
+
     private final Calls calls;
     private final Scheduler timer;
     private final Executor threads;
@@ -29,6 +32,7 @@ final class Leases implements AutoCloseable {
     private final LeaseRevoker releases;
     private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
     private volatile boolean releasesLocksOnClose;
+    private volatile CompletableFuture<?> latestRenewal = CompletableFuture.completedFuture(true);
 
     /** {@code threads} runs application callbacks, which may block. */
     Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, Supervisor supervisor) {
@@ -155,7 +159,7 @@ final class Leases implements AutoCloseable {
         try {
             supervisor.add(lease);
             renewing.add(lease);
-            lease.scheduleRenewal();
+            lease.scheduleRenewal(0);
         } catch (RuntimeException | Error failure) {
             lease.stopRenewing();
             throw failure;
@@ -220,8 +224,16 @@ final class Leases implements AutoCloseable {
     }
 
     CompletableFuture<LeaseCalls.Granted> renew(long lease, Cluster grantor, Duration deadline) {
-        return calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline)))
-                .onlyIn(grantor));
+        CompletableFuture<LeaseCalls.Granted> renewal =
+                calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline)))
+                        .onlyIn(grantor));
+        latestRenewal = renewal;
+        return renewal;
+    }
+
+    /** Returns whether a renewal would now need a second connection, although the client's few leases could share one. */
+    boolean wouldRenewalsOverlap() {
+        return !latestRenewal.isDone() && renewing.size() <= FEW_LEASES;
     }
 
     void releaseLocksOnClose(boolean enabled) {

@@ -119,8 +119,8 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         return new Backoff(Math.min(PAUSE_NANOS_MAX, quarterNanos / 2));
     }
 
-    synchronized void scheduleRenewal() {
-        renewIn(quarterNanos - (leases.nowNanos() - renewedAtNanos));
+    synchronized void scheduleRenewal(long earlyNanos) {
+        renewIn(quarterNanos - earlyNanos - (leases.nowNanos() - renewedAtNanos));
     }
 
     /** Lets the lease expire without reporting a loss. It can still be closed. Takes effect even with a full heap. */
@@ -235,19 +235,22 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             long sentAtNanos = leases.nowNanos();
             long deadlineNanos = Math.min(left, CALL_NANOS_MAX);
             if (left > 0 && beginRenewal(sentAtNanos, deadlineNanos)) {
+                // Leases that began together would overlap forever, so the next renewal of the later one comes early.
+                long earlyNanos = leases.wouldRenewalsOverlap() ? quarterNanos / 8 : 0;
                 var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos))
-                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, granted, failure));
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, earlyNanos, granted, failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
         }
     }
 
-    private void renewalEnded(long sentAtNanos, LeaseCalls.Granted granted, @Nullable Throwable failure) {
+    private void renewalEnded(
+            long sentAtNanos, long earlyNanos, LeaseCalls.Granted granted, @Nullable Throwable failure) {
         try {
             if (failure == null) {
                 raiseTtl(granted.ttl());
-                renewed(sentAtNanos);
+                renewed(sentAtNanos, earlyNanos);
             } else {
                 failed(failure);
             }
@@ -261,13 +264,13 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         leases.supervisor().report(internal);
     }
 
-    private synchronized void renewed(long sentAtNanos) {
+    private synchronized void renewed(long sentAtNanos, long earlyNanos) {
         // Ignore a renewal that succeeds too late, because the loss may already have been reported.
         if (isAlive()) {
             renewedAtNanos = sentAtNanos;
             backoff = newBackoff();
             lastFailure = "";
-            scheduleRenewal();
+            scheduleRenewal(earlyNanos);
         }
     }
 

@@ -1,0 +1,62 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Response;
+import io.balsa.client.internal.net.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When a silent leader causes a search, which every client of a large fleet would start at the same time. */
+final class LeaderSearchRateTest {
+    private final ScriptedCalls client = new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND);
+    private final Endpoint leader = Endpoint.parse(ScriptedCalls.FIRST);
+
+    @BeforeEach
+    void knowTheLeader() {
+        client.endpoints.setLeader(leader);
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private void renew(Duration deadline) {
+        var unused = client.calls.leases().renew(1, client.calls.cluster(), deadline);
+        client.next("/v1/leases/1/keepalive");
+    }
+
+    private void confirmTheLeader(List<ScriptedCalls.Sent> search) {
+        assertThat(search).hasSize(2);
+        search.forEach(query -> query.respond(
+                Response.json(200, """
+                {"id":"n1","role":"%s","term":2,"commitIndex":1,"lastApplied":1,"revision":1}""".formatted(query.endpoint.equals(leader) ? "leader" : "follower"))));
+    }
+
+    @Test
+    void aRenewalWaitsForAnEighthOfItsDeadline() {
+        renew(Duration.ofSeconds(4));
+        client.advanceMillis(480);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(60);
+        assertThat(client.rest()).hasSize(2);
+    }
+
+    @Test
+    void aPromptConfirmationIsRepeatedButASlowOneDelaysTheNextSearch() {
+        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        client.next("/v1/kv/k");
+        client.advanceMillis(130);
+        confirmTheLeader(client.rest());
+        client.advanceMillis(350);
+        confirmTheLeader(client.rest());
+        client.advanceMillis(1_500);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(600);
+        assertThat(client.rest()).hasSize(2);
+    }
+}
