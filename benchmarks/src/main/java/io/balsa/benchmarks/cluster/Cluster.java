@@ -202,7 +202,12 @@ public final class Cluster implements AutoCloseable {
         members.get(member).kill();
     }
 
-    /** Restarts a killed member with its existing data. */
+    /** Shuts a member down gracefully. */
+    public void stop(int member) throws InterruptedException {
+        members.get(member).stop();
+    }
+
+    /** Restarts a stopped or killed member with its existing data. */
     public void restart(int member) throws IOException {
         members.get(member).start();
     }

@@ -55,6 +55,16 @@ final class Member {
         }
     }
 
+    /** Sends SIGTERM, and kills the process if it does not exit in time. */
+    void stop() throws InterruptedException {
+        Process running = process;
+        if (running != null) {
+            running.destroy();
+            running.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+        }
+        kill();
+    }
+
     void pause() throws IOException, InterruptedException {
         signal("-STOP");
     }

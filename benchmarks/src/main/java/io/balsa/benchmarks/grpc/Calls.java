@@ -9,7 +9,7 @@ interface Calls {
     /**
      * Starts a call with one response. Exactly one of the callbacks runs.
      *
-     * @param method the service and method, such as {@code KV/Put}
+     * @param method the service and method, such as {@code KV/Put}, or the whole path of one outside {@code etcdserverpb}
      */
     <T> void unary(
             String method, MessageLite request, Parser<T> parser, Consumer<T> onResponse, Consumer<String> onFailure);

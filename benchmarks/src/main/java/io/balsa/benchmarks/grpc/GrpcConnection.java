@@ -5,11 +5,9 @@ import com.google.protobuf.Parser;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -27,22 +25,22 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One plain-text HTTP/2 connection with its own thread. It does not reconnect. Calls start within {@link #execute}. */
-final class GrpcConnection implements Calls, AutoCloseable {
+/** One plain-text HTTP/2 connection on one thread. It does not reconnect. Calls start within {@link #execute}. */
+public final class GrpcConnection implements Calls, AutoCloseable {
     /** Large enough that flow control never limits the server. */
     private static final int WINDOW_BYTES = 256 << 20;
 
     private static final int CONNECT_SECONDS_MAX = 30;
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final CountDownLatch settingsReceived = new CountDownLatch(1);
+    private final EventLoop loop;
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final String authority;
     private final Http2ConnectionHandler http2;
-    private final ChannelHandlerContext context;
+    private final Channel channel;
 
     // Confined to the loop.
     private final Map<String, Http2Headers> headersByMethod = new HashMap<>();
@@ -50,7 +48,9 @@ final class GrpcConnection implements Calls, AutoCloseable {
     private int nextStreamId = 1;
     private boolean flushScheduled;
 
-    GrpcConnection(InetSocketAddress server) throws IOException, InterruptedException {
+    /** Starts connecting. */
+    public GrpcConnection(EventLoop loop, InetSocketAddress server) {
+        this.loop = loop;
         authority = server.getHostString() + ":" + server.getPort();
         http2 = new Http2ConnectionHandlerBuilder()
                 .server(false)
@@ -65,25 +65,34 @@ final class GrpcConnection implements Calls, AutoCloseable {
                 fail(stream.id(), "the stream was closed");
             }
         });
-        ChannelFuture connected = new Bootstrap()
+        channel = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
                 .handler(http2)
                 .connect(server)
-                .await();
-        context = connected.channel().pipeline().context(http2);
-        if (!connected.isSuccess() || !settingsReceived.await(CONNECT_SECONDS_MAX, TimeUnit.SECONDS)) {
-            close();
-            throw new IOException("no HTTP/2 connection to " + authority, connected.cause());
+                .channel();
+        var unused = channel.closeFuture().addListener(closed -> ready.complete(false));
+    }
+
+    /** Waits until calls can start. */
+    void awaitReady() throws IOException {
+        if (!ready.completeOnTimeout(false, CONNECT_SECONDS_MAX, TimeUnit.SECONDS)
+                .join()) {
+            throw new IOException("no HTTP/2 connection to " + authority);
         }
+    }
+
+    /** Runs one of the tasks on the connection's thread, once it is connected or has failed to. */
+    public void whenReady(Runnable then, Runnable onFailure) {
+        var unused = ready.thenAcceptAsync(isReady -> (isReady ? then : onFailure).run(), loop);
     }
 
     /** Runs a task on the connection's thread. */
     void execute(Runnable task) {
-        if (context.executor().inEventLoop()) {
+        if (loop.inEventLoop()) {
             task.run();
         } else {
-            context.executor().execute(task);
+            loop.execute(task);
         }
     }
 
@@ -96,41 +105,64 @@ final class GrpcConnection implements Calls, AutoCloseable {
     @Override
     public <T> void stream(
             String method, MessageLite request, Parser<T> parser, Consumer<T> onResponse, Consumer<String> onFailure) {
-        call(method, request, false, new ResponseStream<>(false, parser, onResponse, onFailure));
+        open(method, request, parser, onResponse, onFailure);
+    }
+
+    /** Like {@link #stream}, and returns the ID with which to {@link #send} further requests. */
+    public <T> int open(
+            String method, MessageLite request, Parser<T> parser, Consumer<T> onResponse, Consumer<String> onFailure) {
+        return call(method, request, false, new ResponseStream<>(false, parser, onResponse, onFailure));
+    }
+
+    public void send(int id, MessageLite request) {
+        write(id, request, false);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // If the headers cannot be written, the data cannot either.
-    private void call(String method, MessageLite request, boolean lastRequest, ResponseStream<?> responses) {
+    private int call(String method, MessageLite request, boolean lastRequest, ResponseStream<?> responses) {
         int id = nextStreamId;
         nextStreamId += 2;
         streams.put(id, responses);
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        if (context != null) {
+            Http2Headers headers = headersByMethod.computeIfAbsent(method, this::headers);
+            http2.encoder().writeHeaders(context, id, headers, 0, false, context.newPromise());
+        }
+        write(id, request, lastRequest);
+        return id;
+    }
+
+    private void write(int id, MessageLite request, boolean lastRequest) {
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        if (context == null) {
+            fail(id, "not sent: the connection is closed");
+            return;
+        }
         byte[] message = request.toByteArray();
         byte[] prefix = new byte[ResponseStream.PREFIX_BYTES];
         ByteBuffer.wrap(prefix).putInt(1, message.length);
-        Http2Headers headers = headersByMethod.computeIfAbsent(method, this::headers);
-        http2.encoder().writeHeaders(context, id, headers, 0, false, context.newPromise());
-        http2.encoder()
+        var unused = http2.encoder()
                 .writeData(context, id, Unpooled.wrappedBuffer(prefix, message), 0, lastRequest, context.newPromise())
                 .addListener(written -> {
                     if (!written.isSuccess()) {
                         fail(id, "not sent: " + written.cause().getClass().getSimpleName());
                     }
                 });
-        flushSoon();
+        flushSoon(context);
     }
 
     private Http2Headers headers(String method) {
         return new DefaultHttp2Headers()
                 .method(AsciiString.of("POST"))
                 .scheme(AsciiString.of("http"))
-                .path(AsciiString.of("/etcdserverpb." + method))
+                .path(AsciiString.of(method.startsWith("/") ? method : "/etcdserverpb." + method))
                 .authority(AsciiString.of(authority))
                 .add(AsciiString.of("content-type"), AsciiString.of("application/grpc"))
                 .add(AsciiString.of("te"), AsciiString.of("trailers"));
     }
 
     /** Flushes once for all calls that start in this iteration of the loop. */
-    private void flushSoon() {
+    private void flushSoon(ChannelHandlerContext context) {
         if (!flushScheduled) {
             flushScheduled = true;
             context.executor().execute(() -> {
@@ -150,19 +182,19 @@ final class GrpcConnection implements Calls, AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        var unused = channel.close();
     }
 
     private final class Frames extends Http2FrameAdapter {
         @Override
         public void onSettingsRead(ChannelHandlerContext unused, Http2Settings settings) throws Http2Exception {
-            if (settingsReceived.getCount() > 0) {
+            if (!ready.isDone()) {
                 http2.decoder()
                         .flowController()
                         .incrementWindowSize(
                                 http2.connection().connectionStream(),
                                 WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
-                settingsReceived.countDown();
+                ready.complete(true);
             }
         }
 

@@ -13,6 +13,9 @@ import io.balsa.etcd.proto.PutRequest;
 import io.balsa.etcd.proto.PutResponse;
 import io.balsa.etcd.proto.RangeRequest;
 import io.balsa.etcd.proto.RangeResponse;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -27,13 +30,20 @@ public final class LightEtcdDriver implements Driver {
     private static final int PREPARING_CLIENTS = 64;
     private static final long PREPARE_SECONDS_MAX = 600;
 
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final GrpcConnection connection;
     private final Values values;
     private volatile @Nullable KubernetesLoad kubernetes;
 
-    public LightEtcdDriver(InetSocketAddress server, Values values) throws IOException, InterruptedException {
-        this.connection = new GrpcConnection(server);
+    public LightEtcdDriver(InetSocketAddress server, Values values) throws IOException {
+        this.connection = new GrpcConnection(thread.next(), server);
         this.values = values;
+        try {
+            connection.awaitReady();
+        } catch (IOException failure) {
+            close();
+            throw failure;
+        }
     }
 
     @Override
@@ -96,6 +106,6 @@ public final class LightEtcdDriver implements Driver {
 
     @Override
     public void close() {
-        connection.close();
+        thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -1,0 +1,137 @@
+package io.balsa.benchmarks.fleet;
+
+import io.balsa.benchmarks.cluster.BalsaOptions;
+import io.balsa.benchmarks.cluster.Cluster;
+import io.balsa.benchmarks.cluster.EtcdServers;
+import io.balsa.benchmarks.cluster.ServerKind;
+import io.balsa.benchmarks.cluster.Tuning;
+import io.balsa.benchmarks.fleet.FleetTrial.Fault;
+import io.balsa.benchmarks.report.Markdown;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command line of the fleet benchmark. */
+@Command(
+        name = "benchmarks/fleet",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        showDefaultValues = true,
+        description = "Runs many application instances on local three-node clusters. Exits with 1 if a fleet does not"
+                + " recover, or loses a lease or a leader to anything but a restart of all servers.")
+public final class FleetLoad implements Callable<Integer> {
+    @Option(
+            names = "--systems",
+            split = ",",
+            defaultValue = "BALSA,ETCD",
+            description = "Light clients of BALSA or ETCD, or real JAVA clients of Balsa.")
+    private List<InstanceKind> systems = List.of();
+
+    @Option(names = "--instances", split = ",", defaultValue = "1000", description = "Fleet sizes.")
+    private List<Integer> sizes = List.of();
+
+    @Option(names = "--ramp-up", defaultValue = "30", description = "Seconds over which the instances start.")
+    private int rampUpSeconds;
+
+    @Option(
+            names = "--settle",
+            defaultValue = "45",
+            description = "Seconds until the measurement, in which surplus connections close.")
+    private int settleSeconds;
+
+    @Option(names = "--seconds", defaultValue = "20", description = "Duration of the idle measurement.")
+    private int seconds;
+
+    @Option(
+            names = "--faults",
+            split = ",",
+            arity = "0..1",
+            defaultValue = "LEADER_KILL,ROLLING_RESTART,FULL_RESTART",
+            description = "Faults to inject, or none without a value.")
+    private List<Fault> faults = List.of();
+
+    @Option(names = "--balsa-args", split = " ", description = "Additional arguments for Balsa's servers.")
+    private List<String> balsaArguments = new ArrayList<>();
+
+    @Mixin
+    private BalsaOptions balsa = new BalsaOptions();
+
+    @Option(names = "--work-dir", defaultValue = "benchmarks/target/fleet", description = "Directory for cluster data.")
+    private Path work = Path.of("benchmarks/target/fleet");
+
+    private final List<String> columns = new ArrayList<>();
+
+    /** The results by row and column. */
+    private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new FleetLoad())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        boolean hasPassed = true;
+        for (int size : sizes) {
+            for (InstanceKind kind : systems) {
+                ServerKind servers = kind == InstanceKind.ETCD ? new EtcdServers(0) : balsa.servers(balsaArguments);
+                String column =
+                        String.format(Locale.ROOT, "%s, %,d", kind.name().toLowerCase(Locale.ROOT), size);
+                if (servers.missing() != null) {
+                    System.err.println("SKIPPED: " + column + ": " + servers.missing());
+                    continue;
+                }
+                columns.add(column);
+                try {
+                    hasPassed &= measure(kind, size, servers, column);
+                } catch (IOException failure) {
+                    System.err.println("FAILED: " + column + ": " + failure);
+                    hasPassed = false;
+                }
+            }
+        }
+        Markdown table = Markdown.table(cells("", column -> column));
+        rows.forEach((name, values) -> table.row(cells(name, column -> values.getOrDefault(column, "–"))));
+        System.out.print(table);
+        return hasPassed && !columns.isEmpty() ? 0 : 1;
+    }
+
+    private boolean measure(InstanceKind kind, int size, ServerKind servers, String column)
+            throws IOException, InterruptedException {
+        Duration rampUp = Duration.ofSeconds(rampUpSeconds);
+        try (Cluster cluster = Cluster.start(servers, 3, Tuning.DEFAULT, work)) {
+            cluster.awaitAllServing();
+            long begin = System.nanoTime();
+            try (Fleet fleet = new Fleet(kind, size, rampUp, cluster.addresses())) {
+                Store store = new Store(kind == InstanceKind.ETCD, cluster.addresses());
+                FleetTrial trial = new FleetTrial(cluster, fleet, size, store, (row, value) -> {
+                    System.err.println(column + ": " + row + ": " + value);
+                    rows.computeIfAbsent(row, name -> new LinkedHashMap<>()).put(column, value);
+                });
+                trial.settle(begin, rampUp, Duration.ofSeconds(settleSeconds));
+                boolean hasPassed = trial.idle(Duration.ofSeconds(seconds));
+                for (Fault fault : faults) {
+                    hasPassed &= trial.survive(fault) || fault == Fault.FULL_RESTART;
+                }
+                return hasPassed;
+            }
+        }
+    }
+
+    private String[] cells(String first, UnaryOperator<String> others) {
+        return Stream.concat(Stream.of(first), columns.stream().map(others)).toArray(String[]::new);
+    }
+}

@@ -1,0 +1,203 @@
+package io.balsa.benchmarks.fleet;
+
+import io.balsa.benchmarks.cluster.Address;
+import io.balsa.benchmarks.cluster.Cluster;
+import io.balsa.benchmarks.cluster.ServerMetrics;
+import io.balsa.benchmarks.cluster.Usage;
+import io.balsa.benchmarks.report.Markdown;
+import io.balsa.benchmarks.report.Spread;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Measures one fleet on one cluster. */
+final class FleetTrial {
+    private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
+    private static final long POLL_MILLIS = 250;
+    private static final int CHANGES = 7;
+    private static final Pattern REQUESTS =
+            Pattern.compile("(?m)^balsa_http_requests_seconds_count\\{.*route=\"/v1/.*} (\\S+)");
+
+    /** What happens to the servers. */
+    enum Fault {
+        LEADER_KILL("Leader kill"),
+        ROLLING_RESTART("Rolling restart"),
+        FULL_RESTART("Restart of all servers");
+
+        private final String title;
+
+        Fault(String title) {
+            this.title = title;
+        }
+    }
+
+    private final Cluster cluster;
+    private final Fleet fleet;
+    private final int size;
+    private final Store store;
+    private final BiConsumer<String, String> results;
+    private long latenessNanos;
+
+    /** Creates a trial that passes the name and the value of each figure to {@code results}. */
+    FleetTrial(Cluster cluster, Fleet fleet, int size, Store store, BiConsumer<String, String> results) {
+        this.cluster = cluster;
+        this.fleet = fleet;
+        this.size = size;
+        this.store = store;
+        this.results = results;
+    }
+
+    /** Waits until the fleet has started and has closed its surplus connections. Throws if it does not start. */
+    void settle(long startedAtNanos, Duration rampUp, Duration settling) throws IOException, InterruptedException {
+        Thread.sleep(rampUp.toMillis());
+        awaitReady(startedAtNanos);
+        Thread.sleep(settling.toMillis());
+    }
+
+    /** Measures the idle fleet, and then single changes. Returns whether it has lost nothing since its start. */
+    boolean idle(Duration window) throws IOException, InterruptedException {
+        census(0, 0);
+        latenessNanos = 0;
+        double requests = requests();
+        Usage before = cluster.usage();
+        double compiler = cluster.compilerSeconds();
+        double generator = fleet.cpuSeconds();
+        long begin = System.nanoTime();
+        Thread.sleep(window.toMillis());
+        Usage usage = cluster.usage().since(before);
+        double seconds = secondsSince(begin);
+        add("Idle: servers' CPU, cores", usage.cpuSeconds() / seconds);
+        add("Idle: of that, JIT compilation", Math.max(0, cluster.compilerSeconds() - compiler) / seconds);
+        add("Idle: servers' anonymous memory, MiB", usage.anonymousBytes() / (double) (1 << 20));
+        add("Idle: generator's CPU, cores", (fleet.cpuSeconds() - generator) / seconds);
+        if (!store.isEtcd()) {
+            add("Idle: requests/s per instance", (requests() - requests) / secondsSince(begin) / size);
+            connections();
+        }
+        boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0));
+        List<Double> millis = new ArrayList<>();
+        for (int change = 1; change <= CHANGES; change++) {
+            long sentAt = System.nanoTime();
+            store.writeChange(change);
+            Census reached = await(sentAt, change, census -> census.changed() == size, "a change reached only");
+            millis.add((reached.changedAtNanos() - sentAt) / 1e6);
+        }
+        results.accept("One change reaches everyone, ms", Markdown.spread(Spread.of(millis)));
+        return isIntact;
+    }
+
+    private double requests() throws IOException, InterruptedException {
+        double total = 0;
+        for (Address server : store.isEtcd() ? List.<Address>of() : cluster.addresses()) {
+            total += REQUESTS.matcher(Store.metrics(server))
+                    .results()
+                    .mapToDouble(line -> Double.parseDouble(line.group(1)))
+                    .sum();
+        }
+        return total;
+    }
+
+    private void connections() throws IOException, InterruptedException {
+        double atLeader = 0;
+        double atFollowers = 0;
+        for (Address server : cluster.addresses()) {
+            ServerMetrics metrics = new ServerMetrics(Store.metrics(server));
+            boolean leads = metrics.value("balsa_raft_is_leader") == 1;
+            atLeader += leads ? metrics.value("balsa_http_connections") : 0;
+            atFollowers += leads ? 0 : metrics.value("balsa_http_connections");
+        }
+        add("Idle: connections per instance, leader", atLeader / size);
+        add("Idle: connections per instance, both followers", atFollowers / size);
+    }
+
+    /** Injects a fault and waits for the fleet's recovery. Returns whether the fleet has lost nothing. */
+    boolean survive(Fault fault) throws IOException, InterruptedException {
+        Census before = census(0, 0);
+        latenessNanos = 0;
+        int leader = cluster.awaitLeader();
+        int members = cluster.addresses().size();
+        switch (fault) {
+            case LEADER_KILL -> cluster.kill(leader);
+            case ROLLING_RESTART -> {
+                for (int i = 1; i <= members; i++) {
+                    cluster.stop((leader + i) % members);
+                    cluster.restart((leader + i) % members);
+                    cluster.awaitAllServing();
+                }
+            }
+            case FULL_RESTART -> {
+                for (int member = 0; member < members; member++) {
+                    cluster.kill(member);
+                }
+                for (int member = 0; member < members; member++) {
+                    cluster.restart(member);
+                }
+            }
+        }
+        long begin = System.nanoTime();
+        try {
+            awaitReady(begin);
+            add(fault.title + ": all confirmed after, s", secondsSince(begin));
+        } finally {
+            reportLosses(fault.title, before);
+        }
+        if (fault == Fault.LEADER_KILL) {
+            cluster.restart(leader);
+        }
+        cluster.awaitAllServing();
+        return census(0, 0).losses() == before.losses();
+    }
+
+    private boolean reportLosses(String phase, Census before) throws IOException {
+        Census after = census(0, 0);
+        results.accept(
+                phase + ": leases, leaders lost",
+                (after.lostLeases() - before.lostLeases()) + ", "
+                        + (after.lostLeaderships() - before.lostLeaderships()));
+        add(phase + ": generator's greatest lateness, ms", latenessNanos / 1e6);
+        return after.losses() == before.losses();
+    }
+
+    /** Waits until the servers have confirmed every instance since the given time, and each election has one leader. */
+    private void awaitReady(long sinceNanos) throws IOException, InterruptedException {
+        int elections = Math.min(size, Instance.ELECTIONS);
+        await(sinceNanos, 0, census -> census.ready() == size && census.leaders() == elections, "the fleet has only");
+        long registered = store.countRegistered();
+        if (registered != size) {
+            throw new IOException("the instances are registered, but the servers have only " + registered + " keys");
+        }
+    }
+
+    private Census await(long sinceNanos, int change, Predicate<Census> isDone, String failure)
+            throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        while (true) {
+            Thread.sleep(POLL_MILLIS);
+            Census census = census(sinceNanos, change);
+            if (isDone.test(census)) {
+                return census;
+            }
+            if (secondsSince(begin) > RECOVERY_MAX.toSeconds()) {
+                throw new IOException("after " + RECOVERY_MAX.toSeconds() + " s, " + failure + " " + census);
+            }
+        }
+    }
+
+    private Census census(long sinceNanos, int change) throws IOException {
+        Census census = fleet.census(sinceNanos, change);
+        latenessNanos = Math.max(latenessNanos, census.latenessNanos());
+        return census;
+    }
+
+    private void add(String name, double value) {
+        results.accept(name, Markdown.number(value));
+    }
+
+    private static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+}

@@ -1,0 +1,23 @@
+package io.balsa.benchmarks.fleet;
+
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** The implementations of an {@link Instance}. */
+enum InstanceKind {
+    /** A light imitation of Balsa's Java client. */
+    BALSA,
+    /** Balsa's Java client itself, for at most a few hundred instances. */
+    JAVA,
+    /** A light imitation of etcd's Go client with its {@code concurrency} package. */
+    ETCD;
+
+    Instance create(int number, EventLoop loop, List<InetSocketAddress> servers) {
+        return switch (this) {
+            case BALSA -> new BalsaInstance(number, new Router(number, loop, servers));
+            case JAVA -> new JavaInstance(number, servers);
+            case ETCD -> new EtcdInstance(number, loop, servers);
+        };
+    }
+}
