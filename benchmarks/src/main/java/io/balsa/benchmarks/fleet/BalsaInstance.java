@@ -37,8 +37,8 @@ final class BalsaInstance extends Instance {
     /** The lease of the latest renewal, while that is in flight. */
     private @Nullable Lease renewing;
 
-    BalsaInstance(int number, Router router) {
-        super(number);
+    BalsaInstance(int number, int elections, Router router) {
+        super(number, elections);
         this.router = router;
     }
 
@@ -100,7 +100,7 @@ final class BalsaInstance extends Instance {
 
     private void campaign() {
         long requestedAt = System.nanoTime();
-        write("POST /v1/locks/" + election() + "?queue", TTL_JSON, queued -> {
+        write("POST /v1/locks/" + election + "?queue", TTL_JSON, queued -> {
             Lease entry = new Lease(queued, requestedAt, () -> {
                 isWaiting = false;
                 loseCandidacy();
@@ -114,7 +114,7 @@ final class BalsaInstance extends Instance {
     }
 
     private void await(Lease entry, LongSupplier silenceNanos) {
-        String request = Router.request("GET /v1/locks/" + election() + "?place=" + entry.id + "&wait=20s", "");
+        String request = Router.request("GET /v1/locks/" + election + "?place=" + entry.id + "&wait=20s", "");
         router.call(new Router.Call(
                 Lane.LOCK_WAIT, request, WAIT_ATTEMPT_NANOS, silenceNanos, () -> isWaiting && entry.isAlive, reply -> {
                     if (reply.status() == 409) {

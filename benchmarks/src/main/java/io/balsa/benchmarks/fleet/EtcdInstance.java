@@ -40,8 +40,8 @@ final class EtcdInstance extends Instance {
     private long lease;
     private boolean hasKey;
 
-    EtcdInstance(int number, EventLoop loop, List<InetSocketAddress> servers) {
-        super(number);
+    EtcdInstance(int number, int elections, EventLoop loop, List<InetSocketAddress> servers) {
+        super(number, elections);
         this.loop = loop;
         this.servers = servers;
         this.server = ThreadLocalRandom.current().nextInt(servers.size());
@@ -116,7 +116,7 @@ final class EtcdInstance extends Instance {
         }
         if (!leads) {
             CampaignRequest campaign = CampaignRequest.newBuilder()
-                    .setName(ByteString.copyFromUtf8(election()))
+                    .setName(ByteString.copyFromUtf8(election))
                     .setLease(lease)
                     .build();
             call(on, "/v3electionpb.Election/Campaign", campaign, CampaignResponse.parser(), won -> leads = true);

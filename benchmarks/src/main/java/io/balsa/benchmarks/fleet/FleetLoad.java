@@ -42,6 +42,9 @@ public final class FleetLoad implements Callable<Integer> {
     @Option(names = "--instances", split = ",", defaultValue = "1000", description = "Fleet sizes.")
     private List<Integer> sizes = List.of();
 
+    @Option(names = "--elections", defaultValue = "100", description = "Elections that the instances share.")
+    private int elections;
+
     @Option(names = "--ramp-up", defaultValue = "30", description = "Seconds over which the instances start.")
     private int rampUpSeconds;
 
@@ -115,9 +118,9 @@ public final class FleetLoad implements Callable<Integer> {
         try (Cluster cluster = Cluster.start(servers, 3, Tuning.DEFAULT, work)) {
             cluster.awaitAllServing();
             long begin = System.nanoTime();
-            try (Fleet fleet = new Fleet(kind, size, rampUp, cluster.addresses())) {
+            try (Fleet fleet = new Fleet(kind, size, elections, rampUp, cluster.addresses())) {
                 Store store = new Store(kind == InstanceKind.ETCD, cluster.addresses());
-                FleetTrial trial = new FleetTrial(cluster, fleet, size, store, (row, value) -> {
+                FleetTrial trial = new FleetTrial(cluster, fleet, store, (row, value) -> {
                     System.err.println(column + ": " + row + ": " + value);
                     rows.computeIfAbsent(row, name -> new LinkedHashMap<>()).put(column, value);
                 });

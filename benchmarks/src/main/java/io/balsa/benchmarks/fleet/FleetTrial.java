@@ -43,10 +43,10 @@ final class FleetTrial {
     private long latenessNanos;
 
     /** Creates a trial that passes the name and the value of each figure to {@code results}. */
-    FleetTrial(Cluster cluster, Fleet fleet, int size, Store store, BiConsumer<String, String> results) {
+    FleetTrial(Cluster cluster, Fleet fleet, Store store, BiConsumer<String, String> results) {
         this.cluster = cluster;
         this.fleet = fleet;
-        this.size = size;
+        this.size = fleet.size;
         this.store = store;
         this.results = results;
     }
@@ -142,14 +142,15 @@ final class FleetTrial {
         try {
             awaitReady(begin);
             add(fault.title + ": all confirmed after, s", secondsSince(begin));
-        } finally {
+            if (fault == Fault.LEADER_KILL) {
+                cluster.restart(leader);
+            }
+            cluster.awaitAllServing();
+        } catch (IOException failure) {
             reportLosses(fault.title, before);
+            throw failure;
         }
-        if (fault == Fault.LEADER_KILL) {
-            cluster.restart(leader);
-        }
-        cluster.awaitAllServing();
-        return census(0, 0).losses() == before.losses();
+        return reportLosses(fault.title, before);
     }
 
     private boolean reportLosses(String phase, Census before) throws IOException {
@@ -164,8 +165,11 @@ final class FleetTrial {
 
     /** Waits until the servers have confirmed every instance since the given time, and each election has one leader. */
     private void awaitReady(long sinceNanos) throws IOException, InterruptedException {
-        int elections = Math.min(size, Instance.ELECTIONS);
-        await(sinceNanos, 0, census -> census.ready() == size && census.leaders() == elections, "the fleet has only");
+        await(
+                sinceNanos,
+                0,
+                census -> census.ready() == size && census.leaders() == fleet.elections,
+                "the fleet has only");
         long registered = store.countRegistered();
         if (registered != size) {
             throw new IOException("the instances are registered, but the servers have only " + registered + " keys");

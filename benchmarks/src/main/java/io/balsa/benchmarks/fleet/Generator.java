@@ -30,20 +30,21 @@ public final class Generator {
 
     /**
      * Runs the process. The arguments are the {@link InstanceKind}, the size of the fleet, the number of generators, the
-     * index of this one, the milliseconds over which the instances start, and the servers' ports.
+     * index of this one, the milliseconds over which the instances start, the number of elections, and the servers'
+     * ports.
      */
     public static void main(String[] arguments) throws IOException {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         int[] numbers =
                 Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
         List<InetSocketAddress> servers = Arrays.stream(numbers)
-                .skip(4)
+                .skip(5)
                 .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
         Generator generator = new Generator();
         List<Instance> instances = new ArrayList<>();
         for (int number = numbers[2]; number < numbers[0]; number += numbers[1]) {
-            instances.add(InstanceKind.valueOf(arguments[0]).create(number, generator.loop, servers));
+            instances.add(InstanceKind.valueOf(arguments[0]).create(number, numbers[4], generator.loop, servers));
         }
         for (Instance instance : instances) {
             var unused = generator.loop.schedule(

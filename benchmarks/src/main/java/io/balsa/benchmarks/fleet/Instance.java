@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** One application instance. Subclasses speak to the servers, and record here what the application would observe. */
 abstract class Instance {
     static final Duration TTL = Duration.ofSeconds(15);
-    static final int ELECTIONS = 100;
     static final String REGISTRY = "registry/";
     static final String CONFIG = "config/";
 
@@ -16,6 +15,7 @@ abstract class Instance {
     static final long NEVER = Long.MIN_VALUE;
 
     final int number;
+    final String election;
     final AtomicLong lostLeases = new AtomicLong();
     final AtomicLong lostLeaderships = new AtomicLong();
 
@@ -30,7 +30,8 @@ abstract class Instance {
     volatile int change;
     volatile long changedAtNanos;
 
-    Instance(int number) {
+    Instance(int number, int elections) {
+        this.election = "job-" + number % elections;
         this.number = number;
     }
 
@@ -38,10 +39,6 @@ abstract class Instance {
 
     /** Updates the fields that no event keeps current. */
     void refresh() {}
-
-    final String election() {
-        return "job-" + number % ELECTIONS;
-    }
 
     final void onWatchData(String text) {
         int start = text.lastIndexOf(CHANGE);

@@ -13,11 +13,11 @@ enum InstanceKind {
     /** A light imitation of etcd's Go client with its {@code concurrency} package. */
     ETCD;
 
-    Instance create(int number, EventLoop loop, List<InetSocketAddress> servers) {
+    Instance create(int number, int elections, EventLoop loop, List<InetSocketAddress> servers) {
         return switch (this) {
-            case BALSA -> new BalsaInstance(number, new Router(number, loop, servers));
-            case JAVA -> new JavaInstance(number, servers);
-            case ETCD -> new EtcdInstance(number, loop, servers);
+            case BALSA -> new BalsaInstance(number, elections, new Router(number, loop, servers));
+            case JAVA -> new JavaInstance(number, elections, servers);
+            case ETCD -> new EtcdInstance(number, elections, loop, servers);
         };
     }
 }

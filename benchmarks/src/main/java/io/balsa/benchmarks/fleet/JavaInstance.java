@@ -18,8 +18,8 @@ final class JavaInstance extends Instance {
     private final BalsaClient client;
     private volatile @Nullable Lease registration;
 
-    JavaInstance(int number, List<InetSocketAddress> servers) {
-        super(number);
+    JavaInstance(int number, int elections, List<InetSocketAddress> servers) {
+        super(number, elections);
         client = BalsaClient.builder()
                 .endpoints(servers.stream()
                         .map(server -> "http://" + server.getAddress().getHostAddress() + ":" + server.getPort())
@@ -37,7 +37,7 @@ final class JavaInstance extends Instance {
                 Watched.prefix(CONFIG),
                 changes -> changes.changes().forEach(one -> one.now().ifPresent(now -> onWatchData(now.valueText()))));
         watches = true;
-        client.elect(election(), "instance-" + number, this::lead);
+        client.elect(election, "instance-" + number, this::lead);
         while (true) {
             try (Lease lease = client.lease(TTL)) {
                 client.put(REGISTRY + number, "address", CallOption.lease(lease));
