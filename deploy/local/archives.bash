@@ -2,8 +2,8 @@
 # Creates class data sharing archives, which halve the startup time. An archive is specific to one JVM build and one jar, so
 # it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
 
-# Whether somebody listens. Where the system has a list, it is asked: a connection could hang in a full queue, look like
-# a free port then, or be the only one that a listener waits for.
+# Checks whether a process listens on the port. Prefers the kernel's socket table, because a test connection could hang in a
+# full backlog, make the port look free, or use up the only connection that the listener accepts.
 port_is_used() {
   if [[ -r /proc/net/tcp ]]; then
     cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
@@ -13,7 +13,7 @@ port_is_used() {
   fi
 }
 
-# Makes the class archives when they are missing or older than the jar.
+# Creates the class archives if they are missing or older than the jar.
 make_class_archives() {
   local server command
   server=$(class_archive server)
@@ -21,13 +21,13 @@ make_class_archives() {
   [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR ]] || return 0
   printf 'creating class archives for faster startup (takes a few seconds, once per build and JVM)\n' >&2
   rm -f "$server" "$command"
-  # They are for speed only: without them everything works. But an interruption is meant for all of this.
+  # The archives only speed up startup, so a failure is ignored. A signal, however, aborts the whole script.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130
 }
 
-# Starts two servers as a cluster, uses it and ends them; the first one's JVM leaves the archive of what it loaded at $1: one
-# server alone would load nothing of what servers say to each other. A command that asks them leaves its own at $2. For a shell of
-# its own, whose end, by whatever signal, ends the servers.
+# Starts a two-server cluster, sends it requests and stops it. The first server writes its class archive to $1, and a client
+# command writes its archive to $2. A single server would not load the classes for peer communication. Run this in a subshell:
+# its traps stop the servers when that shell exits or is interrupted.
 record_class_archives() {
   pids=()
   work=$(mktemp -d)
@@ -76,7 +76,8 @@ record_class_archives() {
   install_archive "$work/command.jsa" "$2"
 }
 
-# install_archive SOURCE TARGET: renames last, because mv copies between file systems, and a JVM must not map a partial copy.
+# install_archive SOURCE TARGET: moves the file next to TARGET and then renames it, because mv copies between file systems, and
+# a JVM must not map a partial copy.
 install_archive() {
   [[ ! -f $1 ]] || { mv "$1" "$2.$$" && mv -f "$2.$$" "$2"; } || rm -f "$2.$$"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# What the scripts in this folder share. Sourced, not run.
-# shellcheck disable=SC2034 # used by those that source it
+# Shared variables and functions for the scripts in this directory. Sourced, not run.
+# shellcheck disable=SC2034 # used by the scripts that source this file
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 JAR=$ROOT/kv-server/target/kv-server.jar
@@ -10,10 +10,10 @@ source "$ROOT/deploy/local/jvm.bash"
 # shellcheck source=deploy/local/archives.bash
 source "$ROOT/deploy/local/archives.bash"
 
-# Exit codes, also in `cluster help`.
+# Exit codes; `cluster help` lists them too.
 EXIT_FAILED=1
 EXIT_USAGE=2
-# 3, no usable Java: jvm.bash
+# Exit code 3 (no usable Java) is defined in jvm.bash.
 EXIT_BUILD=4
 EXIT_STATE=5
 
@@ -57,7 +57,7 @@ build_jar() {
   printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
   run_maven -Dquick -pl kv-server -am package || die $EXIT_BUILD "the build failed; see above"
   [[ -f $JAR ]] || die $EXIT_BUILD "the build did not produce $JAR"
-  touch "$JAR" # Maven leaves one that needs no change as it is: it would be stale each time.
+  touch "$JAR" # Maven does not rewrite an unchanged jar, which would then always look stale.
 }
 
 # Whether any source is newer than the jar.

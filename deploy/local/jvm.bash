@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Selects the JVM, its flags and its class data sharing archive. Sourced by the launchers, which set JAR and may set ARCHIVES,
 # the directory of the class archives (default: the jar's directory).
-# shellcheck disable=SC2034 # used by those that source it
+# shellcheck disable=SC2034 # used by the scripts that source this file
 
 JAVA_MIN=17
 JAVA=
@@ -9,14 +9,14 @@ JAVA_BUILD=
 JAVA_MAJOR=
 EXIT_NO_JAVA=3
 
-# Without a locale, as under cron, a JVM can name no file beyond ASCII. Where there is no C.UTF-8 all stays as it is.
+# Without a locale, as under cron, the JVM cannot handle non-ASCII file names. If C.UTF-8 is not installed, this has no effect.
 LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
-  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # lock, elect and pull restore it for their commands.
+  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # lock, elect and pull restore the locale for their commands.
   { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi
 
-# die CODE MESSAGE: one line on stderr.
+# die CODE MESSAGE: prints the message on stderr and exits with the code.
 die() {
   local code=$1
   shift
@@ -24,7 +24,8 @@ die() {
   exit "$code"
 }
 
-# Sets JAVA to JAVA_HOME's java, or the PATH's, if it is new enough, and JAVA_BUILD to what tells it from all others.
+# Sets JAVA to the java in JAVA_HOME or on the PATH, and exits if it is too old. Sets JAVA_BUILD to a text that identifies the
+# build.
 find_java() {
   if [[ -n ${JAVA_HOME:-} ]]; then
     JAVA=$JAVA_HOME/bin/java
@@ -40,7 +41,8 @@ find_java() {
     [[ $target == /* ]] || target=${binary%/*}/$target
     binary=$target
   done
-  # Each JDK has this file, which is read much sooner than the JVM starts. It lies beside bin, wherever a link to java may lead.
+  # Reading the JDK's release file is much faster than starting a JVM. The file is next to the bin directory of the resolved
+  # binary.
   release=${binary%/*}/../release
   if [[ $binary == */bin/java && -r $release ]]; then
     JAVA_BUILD=$(<"$release")
@@ -103,13 +105,13 @@ server_flags() {
   common_flags server
 }
 
-# Sets FLAGS to those of any other command.
+# Sets FLAGS to the JVM flags of a client command.
 command_flags() {
   FLAGS=("${COMMAND_JVM_OPTS[@]}")
   common_flags command
 }
 
-# Sets FLAGS to those of restore, recover and shrink. They open a store in place of a server, so they may use as much memory as one.
+# Sets FLAGS for restore, recover and shrink. These open a store as a server does, so they may use as much memory as a server.
 store_flags() {
   command_flags
   FLAGS+=(-Xms44m -Xmn28m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=4g)
@@ -119,7 +121,7 @@ store_flags() {
   fi
 }
 
-# launch_code COMMAND: prints the shell code that replaces a launcher with the JVM.
+# launch_code COMMAND: prints the shell code with which a launcher execs the JVM.
 launch_code() {
   case $1 in
     server) server_flags ;;
@@ -128,7 +130,7 @@ launch_code() {
   esac
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
-    # After an option, the command may be any of these.
+    # If the first argument is an option, the command is unknown here and may be one of these three.
     [[ $1 != lock && $1 != elect && $1 != pull && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
   fi
   printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"
@@ -137,13 +139,13 @@ launch_code() {
 common_flags() {
   local archive
   archive=$(class_archive "$1")
-  # From 24 on the JVM warns about what lmdbjava does; before, it does not know this flag.
+  # Java 24 and later warn about lmdbjava's use of sun.misc.Unsafe. Older JVMs may not know this flag.
   ((JAVA_MAJOR < 24)) || FLAGS+=(--sun-misc-unsafe-memory-access=allow)
-  # Mapped classes start a server in half the time. A JVM that cannot use the archive goes on without it.
+  # The class archive halves a server's startup time. A JVM that cannot use the archive starts without it.
   [[ ! -f $archive ]] || FLAGS+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
 }
 
-# class_archive server|command: the file for the classes that those load of this jar, in this JVM.
+# class_archive server|command: prints the path of the server's or the client commands' class archive for this jar and JVM.
 class_archive() {
   local jar=${JAR##*/} sum
   sum=$(cksum <<<"$JAVA_BUILD")

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Free ports for those who try things on this machine. Sourced, not run.
+# Finds free ports for local test clusters. Sourced, not run.
 
 # shellcheck source=deploy/local/archives.bash
 source "$(dirname "${BASH_SOURCE[0]}")/archives.bash" # For port_is_used.
 
-# free_port: the first of four free ports in a row, with four more a thousand above: a cluster's servers take those for each other.
-# All lie below the ports that the kernel gives to connections, and that Java's tests draw.
+# free_port: prints the first of four consecutive free ports. The four ports 1000 higher, which a cluster uses for Raft, are
+# free too. All are below the kernel's ephemeral ports and the range that the Java tests use.
 free_port() {
   local port first used
   while true; do
