@@ -1,4 +1,4 @@
-/** Requests to the server that this page came from, and to no other one. */
+/** HTTP client for the API. It sends requests only to the server that served this page. */
 
 import { parse, percentEncode } from './binary.js';
 import { token } from './token.js';
@@ -6,7 +6,7 @@ import { token } from './token.js';
 const BASE = new URL('../', document.baseURI);
 const SILENCE_MILLIS_MAX = 15_000;
 
-/** An answer that says what went wrong. */
+/** An error response from the server. */
 export class Refused extends Error {
   /**
    * @param {number} status
@@ -16,18 +16,18 @@ export class Refused extends Error {
     super(body.detail ?? `the server returned status ${status}`);
     this.status = status;
     this.code = body.code ?? 'unknown';
-    /** Whether a write may have taken place all the same. */
+    /** Whether the outcome is unknown, so that a write may have been applied despite the error. */
     this.isUnknown = body.outcome === 'unknown';
   }
 }
 
-/** No answer came. */
+/** The server did not respond. */
 export class Silent extends Error {}
 
 /** @typedef {Record<string, string | number | true | null | undefined>} Parameters */
 
 /**
- * Not by URLSearchParams, which writes a blank as a plus: the server refuses that in a key.
+ * Builds a query string. Avoids URLSearchParams, which encodes a space as a plus sign; the server rejects that in a key.
  *
  * @param {Parameters} parameters
  */
@@ -39,7 +39,7 @@ export function query(parameters) {
 }
 
 /**
- * @param {string} path below the server's address, like `v1/kv`
+ * @param {string} path relative to the server's base URL, such as `v1/kv`
  * @param {Parameters} parameters
  * @param {RequestInit} request
  */
@@ -57,7 +57,7 @@ export async function send(path, parameters, request) {
     throw request.signal?.aborted && request.signal.reason?.name !== 'TimeoutError' ? failure : new Silent('the server is not responding');
   }
   if (response.status === 401) {
-    dispatchEvent(new Event('stranger')); // The token was deleted, or access has been limited since.
+    dispatchEvent(new Event('stranger')); // The token was revoked, or authentication has been enabled.
   }
   if (!response.ok) {
     throw new Refused(response.status, await response.json().catch(() => ({})));
@@ -95,7 +95,7 @@ export async function getEvenIfStale(path, parameters) {
 }
 
 /**
- * Whoever leads applies it, whichever server this page came from.
+ * Sends a write. The server that served this page forwards it to the leader.
  *
  * @param {'PUT' | 'DELETE'} method
  * @param {Parameters} parameters
@@ -105,7 +105,7 @@ export async function getEvenIfStale(path, parameters) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
-  // Proxies do not repeat a POST. Its content type passes the cross-site check even if a proxy changes the Host header.
+  // Proxies do not retry a POST. Its content type passes the cross-site check even if a proxy changes the Host header.
   const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
   return parse(await response.text());

@@ -31,7 +31,7 @@ export function percentDecode(encoded) {
 }
 
 /**
- * Parses a response. Decodes binary keys and folders, and keeps as a string a lease ID that a number would round.
+ * Parses a response. Decodes binary keys and folders, and keeps a lease ID as a string if a number would lose precision.
  *
  * @param {string} json
  * @returns {any}

@@ -1,19 +1,19 @@
-/** Changes of keys, told by the server as they happen. */
+/** Streams key changes from the watch API. */
 
 import { Refused, Silent, send } from './api.js';
 import { parse } from './binary.js';
 
-/** A browser that is slower than the writers is told in gulps; the server keeps its place meanwhile. */
+/** The pause between reads of the stream, so that changes arrive in batches. The server keeps the watch position meanwhile. */
 const GULP_MILLIS = 100;
 const AGAIN_MILLIS = 2_000;
 
 /**
- * Goes on until it is stopped, also at a server that was away for a while. While nobody looks at the page it rests: a browser has few
- * connections to a server, and the server nothing to do for this one.
+ * Watches a prefix until stopped, and reconnects after an outage. Disconnects while the page is hidden, which frees one of the
+ * browser's few connections to the server and saves the server work.
  *
  * @param {string} prefix
  * @param {(events: WatchEvent[]) => void} tell
- * @param {(problem: Refused | Silent | null) => void} fail null: it works again
+ * @param {(problem: Refused | Silent | null) => void} fail called with null when the watch is connected
  * @returns {{ stop: () => void }}
  */
 export function changes(prefix, tell, fail) {
@@ -38,7 +38,7 @@ export function changes(prefix, tell, fail) {
     }
   }
 
-  /** @returns {Promise<boolean>} whether there is any use in trying again */
+  /** @returns {Promise<boolean>} whether to retry */
   async function attempt() {
     await seen();
     stream = new AbortController();
@@ -74,7 +74,7 @@ export function changes(prefix, tell, fail) {
   };
 }
 
-/** Waits until somebody looks at the page. */
+/** Waits until the page is visible. */
 function seen() {
   return new Promise((resolve) => {
     const look = () => {

@@ -1,4 +1,4 @@
-/** The first view: who leads, whether it is safe, how the servers are, what they do, and how leadership went. */
+/** The Cluster view: the leader, cluster health, server states, operation rates and election history. */
 
 import { Refused, Silent, get } from './api.js';
 import { curve } from './curve.js';
@@ -13,10 +13,10 @@ import { serverTable } from './servers.js';
 import { setTitle } from './title.js';
 
 const EVERY_MILLIS = 2_000;
-/** Stories gain details for a moment after an election, and servers that were away tell theirs later. */
+/** Elections are reloaded regularly: details arrive shortly after an election, and servers that were down report theirs later. */
 const ELECTIONS_EVERY_MILLIS = 10_000;
 
-/** It goes on while other views are shown. */
+/** Kept at module level, so that the samples survive a switch to another view. */
 const history = new OperationHistory();
 
 /**
@@ -28,7 +28,7 @@ export function clusterView(root, access) {
 }
 
 /**
- * What every user may see.
+ * Shows only the leader, for users without permission to view cluster details.
  *
  * @param {Element} root
  */

@@ -1,11 +1,11 @@
-/** A small line that shows how a figure went. It has no axes: the figure beside it says how much. */
+/** A sparkline that shows the trend of a metric. It has no axes, because the current value is shown next to it. */
 
 const SVG = 'http://www.w3.org/2000/svg';
 const WIDTH = 150;
 const HEIGHT = 30;
 
 /**
- * @param {string} label for who does not see it
+ * @param {string} label the accessible name, for screen readers
  * @returns {{ node: SVGElement, update: (values: number[]) => void }}
  */
 export function curve(label) {

@@ -4,7 +4,7 @@ import { el } from './dom.js';
 import { counted, line } from './format.js';
 import { dump } from './value.js';
 
-/** Limits time and memory. Larger changed regions are shown as completely replaced. */
+/** Limits the time and memory for the comparison table. Larger changed regions are shown as completely replaced. */
 const TABLE_CELLS_MAX = 4_000_000;
 const CONTEXT_LINES = 2;
 const SHOWN_LINES_MAX = 2_000;

@@ -1,12 +1,14 @@
 /**
- * The only way in which the page makes elements. A text becomes a text node and nothing else, so what users stored cannot become HTML.
+ * DOM helpers, through which the page creates its HTML elements. Strings always become text nodes, so stored data cannot inject
+ * HTML.
  */
 
 /** @typedef {Node | string | number | null | false} Child */
 /** @typedef {Record<string, string | number | boolean | null | ((event: any) => void)>} Attributes */
 
 /**
- * A function is a listener (`onclick`), true an attribute without a value; null and false leave it out.
+ * Creates an element. A function attribute adds a listener (`onclick`), true sets an empty attribute, and null or false omits
+ * it.
  *
  * @template {keyof HTMLElementTagNameMap} K
  * @param {K} tag
@@ -28,7 +30,7 @@ export function el(tag, attributes = {}, ...children) {
 }
 
 /**
- * Replaces what is in an element.
+ * Replaces the children of an element.
  *
  * @param {Element} element
  * @param {Child[]} children
@@ -39,7 +41,7 @@ export function fill(element, ...children) {
 }
 
 /**
- * Changes a text only if it is another one: a selection in it stays.
+ * Sets the text of an element only if it differs, which preserves the user's selection.
  *
  * @param {Element} element
  * @param {string | number} value
@@ -59,7 +61,7 @@ export function text(element, value) {
 const rowsOf = new WeakMap();
 
 /**
- * Makes the children of an element follow a list. The row of an item that stays is updated, not made anew: focus and selection stay, too.
+ * Synchronizes the children of an element with a list. Existing rows are updated in place, which preserves focus and selection.
  *
  * @template T
  * @param {Element} parent

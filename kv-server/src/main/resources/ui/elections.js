@@ -1,4 +1,4 @@
-/** The elections as a timeline, the latest first: who led for how long, and why that ended. */
+/** A timeline of elections, newest first: each leader, how long it led, and why it was replaced. */
 
 import { Refused, Silent, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
@@ -21,7 +21,7 @@ export function electionList() {
   /** @type {Election | undefined} */
   let latest;
 
-  /** @param {Cluster} cluster as it is now */
+  /** @param {Cluster} cluster the current state */
   async function load(cluster) {
     now = cluster;
     const limit = STEPS[step] ?? 1000;
@@ -38,7 +38,7 @@ export function electionList() {
 }
 
 /**
- * Each leader led until the next election, or leads still.
+ * Computes how long each leader led: until the next election, or until now for the current leader.
  *
  * @param {Election[]} elections the latest first
  * @param {Cluster} cluster
@@ -49,7 +49,7 @@ function withTimes(elections, cluster) {
   let until = Date.now();
   return elections.map((election) => {
     if (election.leader === null && election.term > cluster.term) {
-      return { election, ledMillis: null, isNow: false, isPreVote: true }; // It has not started its term, so it deposed no leader.
+      return { election, ledMillis: null, isNow: false, isPreVote: true }; // A pre-vote starts no term and deposes no leader.
     }
     const wasMissed = election.leader !== null && election.durationMillis === null;
     const ledMillis = election.leader && !wasMissed && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
@@ -95,7 +95,7 @@ async function showVotes(into, term) {
     /** @type {ElectionParts} */
     const parts = await get(`v1/cluster/elections/${term}`);
     const votes = parts.nodes.flatMap(({ node, votes: seen }) => seen.map((vote) => ({ vote, isOwn: vote.voter === node })));
-    // Of two servers that tell of a vote, the one that gave it knows best.
+    // If two servers report the same vote, the voter's own record takes precedence.
     const told = new Map(votes.sort((a, b) => Number(a.isOwn) - Number(b.isOwn)).map(({ vote }) => [`${vote.candidate} ${vote.voter} ${vote.preVote}`, vote]));
     fill(into, told.size === 0
       ? el('p', {}, 'No votes were recorded for this election.')
@@ -109,7 +109,7 @@ async function showVotes(into, term) {
 }
 
 /**
- * Servers first ask whether they would be elected.
+ * Sorts pre-votes before votes, in the order in which an election holds them.
  *
  * @param {Vote} a
  * @param {Vote} b

@@ -1,4 +1,4 @@
-/** The last changes below a prefix, the newest first. */
+/** A live feed of the latest changes under a prefix, newest first. */
 
 import { Refused } from './api.js';
 import { changes } from './changes.js';
@@ -13,7 +13,7 @@ const SHOWN_MAX = 30;
 
 /**
  * @param {string} prefix
- * @param {(keys: string[] | null) => void} changed null: some changes are lost
+ * @param {(keys: string[] | null) => void} changed called with the changed keys, or with null if changes were missed
  */
 export function feed(prefix, changed) {
   const state = el('span', { class: 'note', role: 'status' }, 'connecting…');

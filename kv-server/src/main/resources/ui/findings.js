@@ -1,10 +1,10 @@
-/** The cluster's findings, one by one, with the most urgent first. */
+/** Lists the cluster's health findings, most urgent first. */
 
 import { el, rows, text } from './dom.js';
 
-/** Findings that affect requests, fault tolerance or security now, from the most urgent down. */
+/** Findings that currently affect requests, fault tolerance or security, most urgent first. */
 const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'duplicate-server', 'authentication-off'];
-/** Findings that can wait. Those in neither list, such as the findings of a newer release, come between the two. */
+/** Low-priority findings. Those in neither list, such as the findings of a newer release, rank between the two lists. */
 const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
 
 export function findingList() {
@@ -26,7 +26,7 @@ function rank({ name }) {
 }
 
 /**
- * Identifies a finding across updates. Its text cannot, because it may count seconds.
+ * Identifies a finding across updates. Its text is unsuitable as a key, because it may contain a changing duration.
  *
  * @param {Finding} finding
  * @param {Finding[]} all

@@ -1,4 +1,4 @@
-/** Numbers, times and stored texts as people read them. */
+/** Formats numbers, times and stored strings for display. */
 
 const count = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const clock = new Intl.DateTimeFormat('en', { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
@@ -22,7 +22,7 @@ export function bytes(value) {
 }
 
 /**
- * The two greatest units, like `3 h 12 min`.
+ * Formats a duration with its two largest units, such as `3 h 12 min`.
  *
  * @param {number} millis
  */
@@ -46,7 +46,7 @@ export function duration(millis) {
 }
 
 /**
- * Short, of an interval that people feel: `0.5 ms`, `1.2 s`.
+ * Formats a short interval, such as `0.5 ms` or `1.2 s`.
  *
  * @param {number} value
  */
@@ -55,7 +55,7 @@ export function millis(value) {
 }
 
 /**
- * The time today, else the day, too.
+ * Formats the time of day, with the date unless it is today.
  *
  * @param {Date} date
  */
@@ -65,7 +65,7 @@ export function time(date) {
 }
 
 /**
- * Formats a version's time with milliseconds. Without them, it would select an earlier version on the command line.
+ * Formats a version's time with milliseconds. A truncated time would select an earlier version if used on the command line.
  *
  * @param {Date} date
  */
@@ -74,10 +74,10 @@ export function exactTime(date) {
 }
 
 /**
- * A stored text in one line. Characters that would be invisible, or would change the order of those around them, are shown by their number.
+ * Formats a stored string as one line. Invisible and bidirectional control characters are shown as hexadecimal code points.
  *
  * @param {string} stored
- * @param {number} [most] characters
+ * @param {number} [most] the maximum number of characters
  */
 export function line(stored, most = 500) {
   const shown = stored.length > most ? `${stored.slice(0, most)}…` : stored;
@@ -92,7 +92,7 @@ export function line(stored, most = 500) {
  * Formats a key, prefix or lock name like {@link line}, and marks the spaces that a browser would hide.
  *
  * @param {string} stored
- * @param {number} [most] characters
+ * @param {number} [most] the maximum number of characters
  */
 export function keyName(stored, most) {
   return line(stored, most).replace(/^ +| +$| {2,}/g, (spaces) => '␣'.repeat(spaces.length));
@@ -108,7 +108,7 @@ export function counted(many, one, others = `${one}s`) {
 }
 
 /**
- * `n1`, `n1 and n2`, `n1, n2 and n3`.
+ * Joins names into a phrase: `n1`, `n1 and n2`, `n1, n2 and n3`.
  *
  * @param {string[]} names
  * @param {string} [word]

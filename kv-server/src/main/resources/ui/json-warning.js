@@ -41,7 +41,7 @@ export function jsonWarning(area, save) {
 }
 
 /**
- * Only objects and arrays count. Other values, such as `5`, may be JSON by accident.
+ * Returns whether the value is a JSON object or array. Other values, such as `5`, may be valid JSON only by accident.
  *
  * @param {KeyValue | null} item
  */

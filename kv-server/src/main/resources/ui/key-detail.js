@@ -1,4 +1,4 @@
-/** One key: its value, where it comes from, and what can be done with it. */
+/** The detail pane of one key: its value, metadata and actions. */
 
 import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
@@ -25,7 +25,7 @@ export function keyDetail(key, access, close) {
   const title = el('h2', { tabindex: -1 }, keyName(key));
   const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content, versions.node);
 
-  /** Reads it again; an editor that is open stays. */
+  /** Reloads the key, without closing an open editor. */
   async function refresh() {
     try {
       const now = await readAnyhow(key);

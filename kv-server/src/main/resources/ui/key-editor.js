@@ -1,4 +1,7 @@
-/** Edits one key. Who was overtaken sees what the key is now, beside what he wrote, and decides. */
+/**
+ * The editor for one key. After a conflicting write, it shows the current value above the user's edit, and offers to overwrite
+ * it.
+ */
 
 import { el, fill } from './dom.js';
 import { number } from './format.js';
@@ -10,7 +13,7 @@ import { put } from './writing.js';
 /**
  * @param {string} key
  * @param {KeyValue | null} item null: the key is new
- * @param {() => void} done saved, or given up
+ * @param {() => void} done called after saving or cancelling
  */
 export function keyEditor(key, item, done) {
   let seen = item;
@@ -66,7 +69,7 @@ export function keyEditor(key, item, done) {
     node: form,
     focus: () => area.focus(),
     /**
-     * Says so as soon as somebody else changes the key, before anything is lost on it.
+     * Warns as soon as another client changes the key, so that the user knows before saving.
      *
      * @param {KeyValue | null} now
      */
@@ -96,7 +99,7 @@ function textArea(value, cancel) {
 }
 
 /**
- * Unlike the Cancel button, Escape is easily pressed by accident.
+ * Asks for confirmation before discarding edits, because Escape, unlike the Cancel button, is easily pressed by accident.
  *
  * @param {KeyboardEvent} event
  * @param {() => void} cancel

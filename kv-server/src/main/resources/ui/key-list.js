@@ -1,4 +1,4 @@
-/** The keys below a prefix: folders first, then keys with the beginning of their values. */
+/** Lists the keys under a prefix: folders first, then keys with a preview of their values. */
 
 import { Refused, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
@@ -9,7 +9,7 @@ import { preview } from './value.js';
 const PAGE = 100;
 const FLASH_MILLIS = 1_500;
 
-/** @typedef {{ key: string, item: KeyValue | null }} Entry without an item: a folder */
+/** @typedef {{ key: string, item: KeyValue | null }} Entry a key, or a folder if `item` is null */
 /** @typedef {{ pages: number, top: number }} Position stored in the browser's history, so that Back returns to it */
 
 /** @param {string} prefix */

@@ -6,7 +6,10 @@ import { number } from './format.js';
 import { versionRow } from './version-row.js';
 
 const PAGE_SIZE = 20;
-/** The time of a version is recorded a moment after its write. Old versions never get one, so the reloads are limited. */
+/**
+ * Limits the reloads that wait for a version's timestamp. It is recorded shortly after the write, but old versions never get
+ * one.
+ */
 const RELOADS_FOR_TIME = 5;
 
 export class KeyVersions {
@@ -50,7 +53,7 @@ export class KeyVersions {
   }
 
   /**
-   * Runs one load at a time, so that responses cannot overtake each other.
+   * Runs one load at a time, so that responses cannot be applied out of order.
    *
    * @param {() => Promise<void>} load
    */
@@ -119,7 +122,7 @@ export class KeyVersions {
 }
 
 /**
- * Keeps the older pages that the user has opened, if they continue the new first page.
+ * Keeps the older pages that the user has opened, if they are contiguous with the new first page.
  *
  * @param {VersionPage} first
  * @param {VersionPage | null} loaded
@@ -131,7 +134,7 @@ function withOlder(first, loaded) {
   return isContinued ? { ...loaded, items: [...first.items, ...loaded.items.filter(({ revision }) => revision < last)] } : first;
 }
 
-/** @param {VersionPage} page the last one */
+/** @param {VersionPage} page the last page */
 function startNote(page) {
   const last = page.items.at(-1);
   const isComplete = last?.type === 'put' && last.version === 1;

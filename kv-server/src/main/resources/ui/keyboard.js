@@ -1,4 +1,4 @@
-/** All of the page by keyboard: single keys where nobody types, and a list of them. */
+/** Keyboard shortcuts and their help dialog. Single-key shortcuts are ignored while a text field has the focus. */
 
 import { el } from './dom.js';
 
@@ -13,7 +13,7 @@ const HELP = [
   ['?', 'Show keyboard shortcuts'],
 ];
 
-/** @param {() => void} close what Escape closes */
+/** @param {() => void} close called when Escape is pressed outside an input field */
 export function listenToKeys(close) {
   document.addEventListener('keydown', (event) => {
     const target = /** @type {Element} */ (event.target);
@@ -34,7 +34,7 @@ export function listenToKeys(close) {
 
 /**
  * @param {string} key
- * @returns {boolean} whether it means something here
+ * @returns {boolean} whether the key was handled as a shortcut
  */
 function press(key) {
   const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[key];

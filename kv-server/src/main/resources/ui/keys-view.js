@@ -1,4 +1,4 @@
-/** The second view: browse keys, read and change them, and see what others change. */
+/** The Keys view: browsing, reading and editing keys, with a live feed of changes. */
 
 import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
@@ -10,9 +10,9 @@ import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-/** Changes are told at once; this finds those of which nobody tells, as where the token may not watch. */
+/** The polling interval. The watch reports changes immediately; polling is the fallback, as when the token may not watch. */
 const EVERY_MILLIS = 2_000;
-/** Many changes a second are shown this often. */
+/** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
 
 /**
@@ -60,12 +60,12 @@ export function keysView(root, access) {
       }
     },
     close: pane.close,
-    /** Another key beside the same list leaves that as it is. */
+    /** Handles a URL change without rebuilding the list if only the selected key changed. Returns whether it did. */
     follow: () => {
       const isSameList = here().view === 'keys' && prefixNow() === prefix;
       if (isSameList) {
         pane.follow();
-        loop.now(); // It marks the key that is open.
+        loop.now(); // Refreshes the list, which highlights the open key.
       }
       return isSameList;
     },
@@ -77,7 +77,7 @@ function prefixNow() {
 }
 
 /**
- * The key that the address names, beside the list.
+ * Creates the pane next to the list, which shows the key that the URL selects.
  *
  * @param {Access} access
  * @param {string} prefix
@@ -136,7 +136,7 @@ function crumbs(prefix) {
 }
 
 /**
- * Where the token sees a part only: the way to that.
+ * Shows links to the readable prefixes, for a token that may not read the whole requested prefix.
  *
  * @param {Access} access
  * @param {string} prefix

@@ -1,4 +1,4 @@
-/** The third view: who holds which lock, for how long yet, and who is next. Elections of services are locks, too. */
+/** The Locks view: each lock's holder, remaining lease time and waiters. Application leader elections are locks too. */
 
 import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';

@@ -1,4 +1,4 @@
-/** Shows the view that the address names, to whoever may see it. */
+/** The entry point: shows the view that the URL selects, or the sign-in form if authentication is required. */
 
 import { Refused, Silent, get } from './api.js';
 import { clusterView } from './cluster-view.js';
@@ -12,7 +12,7 @@ import { setTitle, showClusterName } from './title.js';
 import { keepToken, token } from './token.js';
 import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 
-/** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow`: it can show the new address itself */
+/** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow`: true if it handled the new URL */
 
 /** @type {Record<string, (root: Element, access: Access) => View>} */
 const VIEWS = { cluster: clusterView, keys: keysView, locks: locksView };
@@ -50,7 +50,7 @@ async function show() {
   shown = VIEWS[name]?.(main, access) ?? null;
 }
 
-/** Null: the server does not tell now. */
+/** Returns the current user's permissions, or null if the request fails. */
 async function accessNow() {
   try {
     return await /** @type {Promise<Access>} */ (get('v1/access'));
@@ -88,7 +88,7 @@ function showWho(access) {
 /** @param {HashChangeEvent} event */
 function navigate(event) {
   if (!confirmDiscard()) {
-    history.pushState(null, '', event.oldURL); // The address has already changed, and this fires no event.
+    history.pushState(null, '', event.oldURL); // The URL has already changed; restoring it this way fires no event.
   } else if (!shown?.follow?.()) {
     void show();
   }

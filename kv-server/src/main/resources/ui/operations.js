@@ -1,11 +1,11 @@
-/** How many operations there were of late, and how long they took, from counts that only grow. */
+/** Computes recent operation rates and latencies from the servers' cumulative histograms. */
 
 const KEPT_MILLIS = 5 * 60_000;
-/** What the figures are about: shorter, and they would jump. */
+/** The window over which rates and percentiles are computed. A shorter one would make them fluctuate. */
 const WINDOW_MILLIS = 10_000;
 
 /** @typedef {'writes' | 'reads'} Kind */
-/** @typedef {{ at: number, millis: number, counts: Record<Kind, number[]> }} Sample what came in so long a time, until then */
+/** @typedef {{ at: number, millis: number, counts: Record<Kind, number[]> }} Sample the counts in the `millis` before `at` */
 /** @typedef {{ perSecond: number, half: string | null, most: string | null }} Figures */
 
 export class OperationHistory {
@@ -40,7 +40,7 @@ export class OperationHistory {
   }
 
   /**
-   * Null: nothing is known yet.
+   * Returns the rate and the median and 99th percentile latency in the current window, or null if there are no samples yet.
    *
    * @param {Kind} kind
    * @returns {Figures | null}
@@ -57,7 +57,7 @@ export class OperationHistory {
   }
 
   /**
-   * Operations a second, the oldest first.
+   * Returns the operations per second of each sample, oldest first.
    *
    * @param {Kind} kind
    */
@@ -66,7 +66,8 @@ export class OperationHistory {
   }
 
   /**
-   * The bound within which this share of all was done. Not a point between two bounds: nobody knows where in between they were.
+   * Formats a percentile as the bound of its histogram bucket. It is not interpolated, because the distribution within a bucket
+   * is unknown.
    *
    * @param {number[]} counts
    * @param {number} share
@@ -89,7 +90,7 @@ function total(counts) {
 }
 
 /**
- * Adds what has come since. A process that began anew counts from zero.
+ * Adds the increase of each counter to `sum`. A decrease means that the server has restarted and counts from zero.
  *
  * @param {number[]} sum
  * @param {number[]} now

@@ -1,4 +1,4 @@
-/** Where in the dashboard one is: the part of the address behind `#`, so that a place can be linked and gone back to. */
+/** Keeps the current view and its parameters in the URL fragment, so that links and the Back button work. */
 
 import { query } from './api.js';
 import { percentDecode } from './binary.js';

@@ -1,10 +1,10 @@
-/** Together with the 2 s between two runs, a view reports outdated data within 5 s. */
+/** A run is overdue after this time. With the 2 s between runs, a view therefore reports outdated data within 5 s. */
 const OVERDUE_MILLIS = 2_500;
 
 /**
- * Runs a task now and again, as long as somebody looks at the page. The next run begins only after the last one has ended.
+ * Runs a task immediately and then periodically, while the page is visible. Runs never overlap.
  *
- * @param {number} millis between two runs
+ * @param {number} millis the pause between two runs
  * @param {() => Promise<void>} task
  * @param {() => void} onOverdue called when a run takes too long; the run continues, so that a slow server stays usable
  * @returns {{ now: () => void, stop: () => void }}

@@ -1,7 +1,7 @@
-/** What this token may see, so that the page asks only for that: the server refuses a range of which it may see a part alone. */
+/** Checks the token's permissions, so that the page requests only readable ranges. The server rejects a partly readable range. */
 
 /**
- * The shortest prefixes for which one of these rights is granted.
+ * Returns the shortest prefixes for which one of these permissions is granted.
  *
  * @param {Access} access
  * @param {Grant['rights']} rights

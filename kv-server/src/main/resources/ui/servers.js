@@ -1,4 +1,4 @@
-/** The servers: what each does, how far it is behind, and how its disk is. */
+/** The table of servers, with each one's role, replication lag and disk usage. */
 
 import { el, fill, rows, text } from './dom.js';
 import { bytes, duration, number } from './format.js';

@@ -1,4 +1,4 @@
-/** Asks for a token where access is limited. */
+/** The sign-in form, which asks for a token when authentication is enabled. */
 
 import { el, fill } from './dom.js';
 import { keepToken, token } from './token.js';

@@ -6,7 +6,7 @@ import { text } from './dom.js';
 let clusterName = '';
 let subject = '';
 
-/** @param {string} current what the page shows */
+/** @param {string} current the title of the current view */
 export function setTitle(current) {
   subject = current;
   document.title = [subject, clusterName, 'Balsa'].filter(Boolean).join(' · ');

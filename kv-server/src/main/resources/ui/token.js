@@ -1,4 +1,4 @@
-/** The token with which the page asks. It is kept for this tab alone, until it is closed. */
+/** Stores the authentication token for this browser tab only, until the tab is closed. */
 
 const NAME = 'balsa.token';
 

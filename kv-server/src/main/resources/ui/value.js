@@ -1,4 +1,4 @@
-/** Values as they are: text as text, everything else as bytes. */
+/** Displays stored values: UTF-8 as text, and anything else as a hex dump. */
 
 import { el, fill } from './dom.js';
 import { bytes, line, number } from './format.js';
@@ -18,7 +18,7 @@ export function sizeOf(item) {
 }
 
 /**
- * Why an editor of a browser would change more than its user does; null: it would not. Such an editor makes all line ends alike.
+ * Returns why the value cannot be edited safely in a browser, or null if it can. A textarea normalizes line endings.
  *
  * @param {KeyValue} item
  */
@@ -31,7 +31,7 @@ export function whyNotEdited(item) {
 }
 
 /**
- * What the editor has, with the line ends that the value had.
+ * Returns the edited text with the original value's line endings.
  *
  * @param {string} edited
  * @param {KeyValue | null} before

@@ -1,4 +1,4 @@
-/** Changes of one key that never take place over somebody else's: each says at which revision it has seen the key. */
+/** Conditional writes of one key. Each specifies the revision that the user saw, so it never overwrites another client's change. */
 
 import { Refused, Silent, get, write } from './api.js';
 import { bytesOf } from './value.js';
@@ -7,14 +7,14 @@ import { bytesOf } from './value.js';
  * @typedef {{ is: 'done' }
  *   | { is: 'overtaken', now: KeyValue | null }
  *   | { is: 'unknown', why: string }
- *   | { is: 'refused', why: string }} Result `now` is what the key is since somebody else was faster; null: it is gone
+ *   | { is: 'refused', why: string }} Result `now` is the key after a conflicting write, or null if it was deleted
  */
 
 /**
- * Null: there is no such key.
+ * Reads a key. Returns null if it does not exist.
  *
  * @param {string} key
- * @param {boolean} [stale] what this server has, also while nobody leads
+ * @param {boolean} [stale] read this server's local state, which works without a leader
  * @returns {Promise<KeyValue | null>}
  */
 export async function read(key, stale = false) {
@@ -29,10 +29,10 @@ export async function read(key, stale = false) {
 }
 
 /**
- * Writes the value if the key is still as it was. A key that ends with a lease goes on doing so.
+ * Writes the value if the key is unchanged. A key that is attached to a lease keeps that lease.
  *
  * @param {string} key
- * @param {KeyValue | null} seen null: there was none, and there must be none
+ * @param {KeyValue | null} seen null: the key did not exist, and must still not exist
  * @param {string} value
  */
 export function put(key, seen, value) {
@@ -40,7 +40,7 @@ export function put(key, seen, value) {
 }
 
 /**
- * Writes an earlier version again if the key is still as it was. The server rejects the write if that version's lease has ended.
+ * Writes an earlier version again if the key is unchanged. The server rejects the write if that version's lease has ended.
  *
  * @param {KeyValue | null} seen null: the key did not exist
  * @param {KeyValue} version
@@ -66,7 +66,7 @@ function condition(seen) {
 /**
  * @param {string} key
  * @param {KeyValue | null} seen
- * @param {string | null} wanted null: no key
+ * @param {string | null} wanted the new value, or null for a delete
  * @param {() => Promise<{ deleted?: number }>} change
  * @returns {Promise<Result>}
  */
@@ -89,7 +89,7 @@ async function attempt(key, seen, wanted, change) {
 }
 
 /**
- * The answer was lost: the key itself tells what became of the change.
+ * Determines the outcome of a write whose response was lost, by reading the key.
  *
  * @param {string} key
  * @param {KeyValue | null} seen
