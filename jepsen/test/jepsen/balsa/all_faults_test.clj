@@ -1,5 +1,5 @@
 (ns jepsen.balsa.all-faults-test
-  "The selection of faults, and the checks of the operator and of the shared Java clients."
+  "Tests the selection of faults, and the checks for operator tasks and shared Java clients."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.backup :as backup]
             [jepsen.balsa.cli :as cli]

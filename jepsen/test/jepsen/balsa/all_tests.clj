@@ -5,7 +5,7 @@
             [clojure.test :as test]))
 
 (def ^:private default-tier
-  "The tests of the central checkers. Loading all other namespaces takes several times as long."
+  "The default tier: the tests of the core checkers. Loading all other namespaces takes several times as long."
   '#{jepsen.balsa.bank-test jepsen.balsa.linearizable-test jepsen.balsa.lock-test})
 
 (defn- test-namespaces
@@ -16,7 +16,7 @@
     (symbol (str "jepsen.balsa." (-> file (string/replace ".clj" "") (string/replace "_" "-"))))))
 
 (defn -main
-  "Runs the tier default, extended or full. Exits with 1 unless every test passed."
+  "Runs one test tier: default, extended or full. Exits with 1 unless every test passed."
   [tier]
   (let [selected (case tier
                    "default" (sort default-tier)

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.balancer-test
-  "The load balancer between an application and the servers."
+  "Tests the load balancer between an application and the servers."
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.net.balancer :as balancer])
   (:import (io.balsa.process Ports)

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.cache-test
-  "Small histories of a cache, each with its verdict."
+  "Tests the cache checker on small histories."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.recipes.cache :as cache]))

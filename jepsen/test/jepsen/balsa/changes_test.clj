@@ -1,5 +1,5 @@
 (ns jepsen.balsa.changes-test
-  "What watchers were told, beside what writers were, each with its verdict."
+  "Tests the watch checker on small histories of writes and watcher steps."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.changes :as changes]
             [jepsen.balsa.histories :refer [in-turn]]))
@@ -11,18 +11,18 @@
                                       :revision revision, :mod-revision revision}]}])
 
 (defn- txn
-  "Several at one revision."
+  "Returns an acknowledged transaction that writes several keys at one revision."
   [revision & pairs]
   [:ok :write (vec pairs) {:calls [{:f :txn, :type :ok, :succeeded true, :revision revision, :start revision, :end revision
                                     :then (for [[key value] pairs] {:put {:key key, :value value}})}]}])
 
 (defn- told
-  "What a watcher of keys that begin with a or b was told."
+  "Returns an operation with the steps of a watcher of the prefix a and the key b."
   [watcher & steps]
   [:ok :watch {:watcher watcher, :selectors ["prefix=a" "key=b"], :steps (vec steps)}])
 
 (def ^:private writes
-  "Of the revisions 1 to 4."
+  "The writes of revisions 1 to 4."
   [(put 1 "a" "1") (put 2 "c" "2") (txn 3 ["a" "3"] ["b" "4"]) (put 4 "a" "5")])
 
 (def ^:private at-1 [:state 1 {"a" [1 "1"]}])
@@ -30,7 +30,7 @@
 (def ^:private at-4 [:changes 4 {"a" [4 "5"]}])
 
 (defn- why
-  "What is wrong with what one watcher was told; nil when nothing is."
+  "Returns the first anomaly in these operations, or nil."
   [ops]
   (let [{:keys [wrong contradictions]} (changes/check {} (apply in-turn ops))
         {:keys [why]} (first wrong)]
@@ -71,7 +71,7 @@
   (let [refused [:fail :write [["a" "1"]] {:calls [{:f :put, :type :fail, :key "a", :value "1"}]}]]
     (are [valid? ops] (= valid? (:valid? (changes/check {} (apply in-turn ops))))
       false [refused (told 0 [:anew] at-1)]
-      ;; Somebody else wrote the same.
+      ;; Another write with the same key and value succeeded.
       :unknown [refused (put 1 "a" "1") (told 0 [:anew] at-1)])))
 
 (deftest a-run-that-told-little-is-unknown

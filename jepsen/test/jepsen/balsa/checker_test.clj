@@ -1,5 +1,5 @@
 (ns jepsen.balsa.checker-test
-  "Verdicts about the run itself, and how verdicts add up."
+  "Tests the checkers of the run as a whole, and the merging of verdicts."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
@@ -12,7 +12,7 @@
     [:unknown false true] false))
 
 (defn- ops
-  "So many operations of a kind with this outcome."
+  "Returns the records of n operations of one kind with this outcome."
   [f type n]
   (mapcat (fn [i] [{:index (* 2 i), :process 1, :type :invoke, :f f} {:index (inc (* 2 i)), :process 1, :type type, :f f}])
           (range n)))

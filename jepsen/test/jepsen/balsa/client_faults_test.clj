@@ -1,5 +1,5 @@
 (ns jepsen.balsa.client-faults-test
-  "A run is valid only if the faults of its applications had an effect."
+  "Tests that a run is valid only if its application faults had an effect."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.recipes.cache :as cache]
@@ -9,7 +9,7 @@
 (def ^:private interrupted [:fail :hold {:fault [:waiting :interrupt]} {:error :interrupted}])
 
 (defn- cut
-  "A holder that was cut off, and whether it still had its grant afterwards."
+  "Returns the operation of a disconnected holder. alive? is whether it still reported its grant as alive afterwards."
   [alive?]
   [:ok :hold {:fault [:holding :cut]} {:writes [{:alive? true} {:alive? alive?}], :again {:type :ok}}])
 

@@ -1,20 +1,20 @@
 (ns jepsen.balsa.client-lock-test
-  "Small histories of the Java client's lock or election, each with its verdict. Times are in milliseconds."
+  "Tests the checker of the Java client's locks and elections on small histories. Times are in milliseconds."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.recipes.lock :as lock]))
 
-(defn- nanos "Converts milliseconds." [ms] (* 1000000 ms))
+(defn- nanos "Converts milliseconds to nanoseconds." [ms] (* 1000000 ms))
 
 (defn- write
-  "A write at this time, with so much time remaining on the lease. A nil revision means that it was rejected."
+  "Returns a write at this time, with `remaining` ms left on the lease. A nil revision means that it was rejected."
   [at remaining revision & {:as more}]
   (merge {:type :ok, :asked (nanos at), :answered (nanos (inc at)), :alive? (pos? remaining), :remaining (nanos remaining)
           :revision revision}
          more))
 
 (defn- hold
-  "Got the lock with this fencing token at this time."
+  "Returns an operation that acquired the lock with this fencing token at this time."
   [token got writes & {:as more}]
   [:ok :hold {} (merge {:type :ok, :key token, :asked 0, :got (nanos got), :writes writes} more)])
 
@@ -36,7 +36,7 @@
 (deftest delays-are-not-anomalies
   (are [ops] (true? (verdict (cons paused ops)))
     [(hold 3 3500 [(write 3501 2000 4) (write 4500 2000 5)])]
-    ;; Paused between acquiring and reporting it.
+    ;; The holder was paused between acquiring the lock and reporting it.
     [(hold 4 9000 [(write 9001 2000 5) (write 9500 2000 6)]) (hold 3 9100 [(write 9101 0 nil)])]
     [(hold 3 5000 [(write 5001 2000 nil :answered (nanos 9000))])]
     [(hold 3 5000 [(write 5001 2000 nil :type :info)])]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.controls-test
-  "Each control has its bug, its workload and its faults."
+  "Tests that each control has an applicable patch, a known workload and known faults."
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.controls :as controls]
             [jepsen.balsa.nemesis :as nemesis]

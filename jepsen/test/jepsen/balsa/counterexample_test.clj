@@ -1,11 +1,11 @@
 (ns jepsen.balsa.counterexample-test
-  "Few answers are left of a wrong history, and they are as wrong as all of it."
+  "Tests that an invalid history is reduced to a few responses that still contradict each other."
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.linearizable-test :refer [call invalid]]))
 
 (defn- answers
-  "What is left of the calls."
+  "Returns the responses in the counterexample for these calls."
   [calls]
   (:answers (linearizable/counter-example calls)))
 
@@ -17,7 +17,7 @@
       (is (every? (set calls) (answers calls))))))
 
 (defn- busy
-  "So many writes and reads of a key, one after the other, from a time and a revision on."
+  "Returns n sequential writes of a key, each followed by a read, starting at this time and revision."
   [key n time revision]
   (mapcat (fn [i]
             (let [changed (+ revision i), now (+ time (* 4 i))]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.crashes-test
-  "Crashes of shell scripts in place of servers."
+  "Tests crash detection, with shell commands in place of servers."
   (:require [clojure.test :refer [deftest is]]
             [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.etcd-test
-  "Responses of an etcd watch become the steps that the checker judges."
+  "Tests the conversion of etcd watch responses to the steps that the watch checker expects."
   (:require [clojure.test :refer [deftest is]]
             [jepsen.balsa.etcd.gateway :as gateway]
             [jepsen.balsa.watch :as watch]))

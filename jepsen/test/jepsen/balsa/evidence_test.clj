@@ -1,5 +1,5 @@
 (ns jepsen.balsa.evidence-test
-  "Histories that show enough, and histories that do not."
+  "Tests which histories have enough evidence to be conclusive."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.histories :refer [history]]))

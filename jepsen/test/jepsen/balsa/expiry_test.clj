@@ -1,10 +1,10 @@
 (ns jepsen.balsa.expiry-test
-  "Small histories of keys that end, each with its verdict. Times are in milliseconds; the ttl is 1,500."
+  "Tests the lease expiry checker on small histories. Times are in milliseconds; the TTL is 1,500."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.expiry :as expiry]
             [jepsen.balsa.histories :refer [in-turn]]))
 
-(defn- life "Kept alive at that time, and seen to be gone at that." [kept gone]
+(defn- life "Returns an operation whose key was last renewed at `kept`, and found missing at `gone`." [kept gone]
   [:ok :live 1 {:kept (* 1000000 kept), :gone (some-> gone (* 1000000))}])
 
 (deftest verdicts

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.health-test
-  "The liveness and attribution checkers, on histories of 30 s."
+  "Tests the liveness and attribution checkers on histories of 30 s."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.health.attribution :as attribution]
             [jepsen.balsa.health.liveness :as liveness]
@@ -8,7 +8,7 @@
 (def ^:private nodes ["n1" "n2" "n3"])
 
 (defn- nanos
-  "Converts seconds."
+  "Converts seconds to nanoseconds."
   [seconds]
   (long (* seconds 1e9)))
 
@@ -24,7 +24,7 @@
     [op (merge (update op :time inc) {:done? true, :servers (servers faults)} more)]))
 
 (defn- writes
-  "Returns one patient probe a second. Those in the given range time out."
+  "Returns one :patient? (long-timeout) probe per second. Those in the given range time out."
   [from to]
   (for [t (range 31)
         op [{:type :invoke, :time (nanos (+ t 0.1))}

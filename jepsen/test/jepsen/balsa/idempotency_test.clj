@@ -1,10 +1,10 @@
 (ns jepsen.balsa.idempotency-test
-  "What the answers to repeated writes show."
+  "Tests the checker that compares the responses to retried writes."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.idempotency :as idempotency]))
 
 (defn- writes
-  "So many writes with these answers."
+  "Returns the records of n writes, each with these responses."
   [n answers]
   (mapcat (fn [i] [{:index (* 2 i), :process 0, :type :invoke, :f :write}
                    {:index (inc (* 2 i)), :process 0, :type :ok, :f :write, :answers answers}])

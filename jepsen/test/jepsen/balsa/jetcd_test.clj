@@ -1,5 +1,5 @@
 (ns jepsen.balsa.jetcd-test
-  "The checkers of the jetcd workloads."
+  "Tests the checkers of the jetcd workloads."
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.etcd.exclusion :as exclusion]
             [jepsen.balsa.etcd.watchers :as watchers]
@@ -56,7 +56,7 @@
     (is (= #{:released-without-unlock} (check in-etcd {:abandoned [], :repeated 0}) (check election {})))))
 
 (defn- watched
-  "The result for acknowledged writes of the revisions 2 to 4, and one watcher that polled these logs."
+  "Returns the checker's result for acknowledged writes at revisions 2 to 4, and one watcher that polled these logs."
   [test & logs]
   (watchers/checker test (apply histories/in-turn
                                 (concat (for [revision [2 3 4]] [:ok :write (str revision) {:revision revision}])

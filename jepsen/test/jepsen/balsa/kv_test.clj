@@ -1,5 +1,5 @@
 (ns jepsen.balsa.kv-test
-  "What each answer, or none, proves about a call."
+  "Tests how each response, or the lack of one, determines the outcome of a call."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.kv :as kv])
@@ -7,7 +7,8 @@
            (java.net InetAddress InetSocketAddress ServerSocket)))
 
 (defn- answering
-  "A server that gives everyone this status, these headers and this JSON, or hangs up without a status."
+  "Starts a server that responds to every request with this status, headers and JSON body. If the status is nil, it closes
+  the connection instead."
   ^HttpServer [status headers ^String body]
   (let [server (HttpServer/create (InetSocketAddress. (InetAddress/getLoopbackAddress) 0) 0)]
     (.createContext server "/"
@@ -23,12 +24,12 @@
     server))
 
 (defn- url
-  "Where a server is."
+  "Returns the server's base URL."
   [^HttpServer server]
   (str "http://127.0.0.1:" (.getPort (.getAddress server))))
 
 (defn- calls
-  "What (ask url) leaves behind when a server answers so."
+  "Runs (ask url) against a server with this response. Returns the recorded call, with the operation's type as :op."
   [ask status headers body]
   (let [server (answering status headers body)]
     (try

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.linearizable-random-test
-  "Random histories, half of them damaged, judged by the checker and by trying every order."
+  "Compares the linearizability checker with a brute-force search on random histories, half of which are corrupted."
   (:require [clojure.test :refer [deftest is]]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.random :as random]))
@@ -17,20 +17,20 @@
     :else true))
 
 (defn- written
-  "The register behind a write at that revision."
+  "Returns the register's state after a write at this revision."
   [{:keys [found version create-revision]} value revision]
   {:revision revision, :found value, :version (inc version), :mod-revision revision,
    :create-revision (if found create-revision revision)})
 
 (defn- seen
-  "What an answer shows of a register at a revision."
+  "Returns the fields that a read of the register reports at this revision."
   [register revision]
   (merge (select-keys register (if (:found register) [:found :version :create-revision :mod-revision] [:found]))
          {:revision revision}))
 
 (defn- after
-  "The registers that may be behind a call with this answer; none when it cannot come here. A write without an answer took
-  place at any later revision, and the store's revision may have grown by other keys."
+  "Returns the possible states of the register after this call, or none if its response is impossible in this state. A write
+  without a response may take effect at any later revision, and writes to other keys may have raised the store's revision."
   [{:keys [f value type conflict revision] :as call} register revision-max]
   (let [shown (select-keys call [:found :version :create-revision :mod-revision :revision])]
     (cond
@@ -47,7 +47,7 @@
                 [next-register])))))
 
 (defn- explained?
-  "Whether some order of the calls, each between its start and its end, gives their answers. Tries all of them."
+  "Returns whether some order of the calls that respects real time produces their responses. Tries every order."
   [calls register revision-max]
   (let [answered (filter #(= :ok (:type %)) calls)
         first-end (reduce min Long/MAX_VALUE (map :end answered))]
@@ -59,7 +59,7 @@
                (filter #(<= (:start %) first-end) calls))))))
 
 (defn- random-call
-  "What a client asks, at a time, without its answer."
+  "Returns a random request near the time of step i, without its response."
   [i register]
   (let [time (* 10 i)
         interval {:id i, :key "x", :start (- time (random/below 25)), :end (+ time (random/below 25))}]
@@ -73,7 +73,7 @@
                         {:if-none-match true}))))))
 
 (defn- answer
-  "The call with its answer, and the register behind it."
+  "Applies a call to the register. Returns the call with its response, and the new state."
   [{:keys [f value] :as call} {:keys [revision] :as register}]
   (cond
     (= :get f) [(merge call {:type :ok} (seen register revision)) register]
@@ -83,12 +83,12 @@
            register]))
 
 (defn- lose-answer
-  "The write as its client knows it when no answer came."
+  "Returns the write as its client records it if the response is lost."
   [call]
   (assoc (select-keys call [:id :key :f :value :if-match :if-none-match :start :end]) :type :info))
 
 (defn- random-history
-  "Calls to one register, some of whose writes have no answer, and some of those no effect."
+  "Returns random calls to one register. Some writes have no response, and some of those have no effect."
   [size]
   (loop [i 1, register nothing, calls []]
     (if (< size i)
@@ -102,7 +102,7 @@
           (recur (inc i) next-register (conj calls done)))))))
 
 (defn- damaged
-  "The history with one number of one answer, or one value, changed."
+  "Returns the history with one field of one response changed: a number or the value."
   [calls]
   (let [i (random/below (count calls))
         {:keys [f type conflict] :as call} (nth calls i)

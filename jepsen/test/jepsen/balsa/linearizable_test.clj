@@ -1,14 +1,18 @@
 (ns jepsen.balsa.linearizable-test
-  "Small histories of one register, or two, each with the verdict that it must get.
+  "Tests the linearizability checker on small histories of one or two registers with known verdicts.
 
-  A call is [start end what answer]. What: [:put value], [:put value condition], [:get], [:del]. The answer of a write is
-  [revision version created], of a delete [revision deleted], of a read [revision value version created changed] or
-  [revision] where nothing is there, of a condition that did not hold [:conflict revision changed]; or :info, or :fail."
+  A call is [start end request response]. A request is [:put value], [:put value condition], [:get] or [:del]. A response is
+  :info, :fail, or one of these:
+
+    write             [revision version create-revision]
+    delete            [revision deleted]
+    read              [revision value version create-revision mod-revision], or [revision] if the key is missing
+    failed condition  [:conflict revision mod-revision]"
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.linearizable :as linearizable]))
 
 (defn- answered
-  "The fields of an answer."
+  "Expands a response in shorthand to the fields of a call."
   [f [a b c d e :as answer]]
   (cond
     (= :conflict a) {:conflict true, :revision b, :mod-revision c}
@@ -18,7 +22,7 @@
     :else {:revision a, :found b, :version c, :create-revision d, :mod-revision e}))
 
 (defn call
-  "The shorthand above as a call of jepsen.balsa.kv."
+  "Expands the shorthand above to a call of jepsen.balsa.kv."
   ([shorthand] (call "x" shorthand))
   ([key [start end [what value condition] answer]]
    (let [f ({:put :put, :get :get, :del :delete} what)]
@@ -30,7 +34,7 @@
               (assoc (answered f answer) :type :ok))))))
 
 (defn- verdict
-  "What the checker says of calls in shorthand."
+  "Returns the checker's verdict for calls in shorthand."
   [calls]
   (:valid? (linearizable/check-calls (map call calls))))
 
@@ -38,7 +42,7 @@
 (def ^:private absent {:if-none-match true})
 
 (def ^:private valid
-  "By name, histories that one store could have given."
+  "Linearizable histories, by name."
   {"nothing at all" []
    "a read of nothing" [[0 1 [:get] [0]]]
    "a write" [[0 1 [:put "a"] [1 1 1]]]
@@ -77,7 +81,7 @@
                                        [4 5 [:get] [2 "a" 2 1 2]]]})
 
 (def invalid
-  "By name, histories that no store gives which does one thing after the other."
+  "Histories that are not linearizable, by name."
   {"a read of what nobody wrote" [[0 1 [:get] [1 "a" 1 1 1]]]
    "a write is lost" [[0 1 [:put "a"] [1 1 1]] [2 3 [:get] [1]]]
    "a write is lost to the next one" [[0 1 [:put "a"] [1 1 1]] [2 3 [:put "b"] [2 1 2]]]

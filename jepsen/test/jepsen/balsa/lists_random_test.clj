@@ -1,5 +1,5 @@
 (ns jepsen.balsa.lists-random-test
-  "Random transactions on lists, half of the histories damaged, judged by the checker and by trying every order."
+  "Compares the list checker with a brute-force search on random histories of transactions, half of which are corrupted."
   (:require [clojure.test :refer [deftest is]]
             [jepsen.balsa.lists :as lists]
             [jepsen.balsa.random :as random]))
@@ -8,7 +8,7 @@
 (def ^:private all-keys ["x" "y"])
 
 (defn- perform
-  "The lists behind a transaction, and its steps with what they read."
+  "Applies a transaction. Returns the resulting lists, and its steps with the values read."
   [store steps]
   (reduce (fn [[store done] [f k v]]
             (if (= :append f)
@@ -17,8 +17,8 @@
           [store []] steps))
 
 (defn- explained?
-  "Whether some order of the transactions, each between its start and its end, gives what they read. Tries all of them. One
-  whose end nobody knows may take place at any time after its start, or never."
+  "Returns whether some order of the transactions that respects real time produces their reads. Tries every order. A
+  transaction with an unknown outcome may take effect at any time after its start, or never."
   [txns store]
   (let [answered (filter #(= :ok (:type %)) txns)
         first-end (reduce min Long/MAX_VALUE (map :end answered))]
@@ -31,13 +31,14 @@
                (filter #(<= (:start %) first-end) txns))))))
 
 (defn- random-steps
-  "Up to three steps of the transaction with this number, without what they read."
+  "Returns up to three random steps for transaction number n, without read results."
   [n]
   (vec (for [i (range (random/between 1 3)), :let [k (random/one-of all-keys)]]
          (if (zero? (random/below 2)) [:r k nil] [:append k (+ (* 10 n) i)]))))
 
 (defn- random-txns
-  "Transactions that take place in turn; some have no answer, and some of those no effect. The last one reads all."
+  "Returns transactions that take effect in sequence. Some have no response, and some of those have no effect. The last one
+  reads all lists."
   [size]
   (loop [n 1, store {}, txns []]
     (let [time (* 10 n)
@@ -52,7 +53,7 @@
           (recur (inc n) next-store (conj txns (assoc txn :steps done))))))))
 
 (defn- damaged
-  "The history with one list of one read cut short, or one transaction over sooner."
+  "Returns the transactions with one list read truncated, or with one transaction's end moved earlier."
   [txns]
   (let [i (random/below (count txns))
         {:keys [steps type] :as txn} (nth txns i)
@@ -64,7 +65,7 @@
                     :else (assoc txn :end (:start txn))))))
 
 (defn- history
-  "The transactions as a history. What began at the moment at which something else ended was beside it."
+  "Converts the transactions to a history. If one starts exactly when another ends, they count as concurrent."
   [txns]
   (let [records (mapcat (fn [process {:keys [type start end steps]}]
                           [[start 0 process {:type :invoke}] [end 1 process {:type type, :value steps}]])

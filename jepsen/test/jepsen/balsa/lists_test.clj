@@ -1,5 +1,5 @@
 (ns jepsen.balsa.lists-test
-  "Small histories of lists, each with its verdict."
+  "Tests the list checker on small histories."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.histories :refer [history in-turn together]]
             [jepsen.balsa.lists :as lists]))
@@ -11,7 +11,7 @@
     true (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1 2]]])
     true (in-turn [:info :append ["x" 1]] [:ok :read ["x" []]] [:ok :read ["x" [1]]])
     true (in-turn [:ok :read ["x" []]] [:ok :append ["x" 1]] [:ok :read ["x" [1]]])
-    ;; Lost, stale, out of order, from nobody, twice, and applied though refused.
+    ;; Invalid: lost, stale, out of order, never appended, duplicated, and applied although rejected.
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1]]])
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1]]] [:ok :read ["x" [1 2]]])
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [2 1]]])
@@ -30,7 +30,7 @@
                                                [0 :ok :read ["x" [2 1]]]))))))
 
 (defn- verdict
-  "The name of the circle that a history has and how many operations it takes, or what else is wrong."
+  "Returns the name and length of the history's cycle, or else :valid or the set of other anomalies."
   [records]
   (let [{:keys [valid? anomaly cycle] :as found} (lists/check {} records)]
     (cond
@@ -52,7 +52,7 @@
                              [:ok :txn [[:r "x" [1]] [:r "y" []]]])
     ["G2" 2] (together [:ok :txn [[:r "x" []] [:append "y" 1]]]
                        [:ok :txn [[:r "y" []] [:append "x" 1]]])
-    ;; Nobody knows whether it took place, but half of it did.
+    ;; A transaction with an unknown outcome may take effect, but not partially.
     :valid (together [:info :txn [[:append "x" 1] [:append "y" 1]]]
                      [:ok :txn [[:r "x" [1]] [:r "y" [1]]]])
     ["G-single" 2] (together [:info :txn [[:append "x" 1] [:append "y" 1]]]
@@ -72,7 +72,7 @@
                                 [:ok :txn [[:append "x" 1]]])
     ["G-single-realtime" 2] (in-turn [:ok :txn [[:append "x" 1]]]
                                      [:ok :txn [[:r "x" []]]])
-    ;; The first one has not seen the second one, which was over when the third one began, which has not seen the first one.
+    ;; The first transaction misses the second, which ends before the third begins. The third misses the first.
     ["G2-realtime" 3] (history [0 :invoke :txn [[:r "x" nil] [:append "y" 1]]]
                                [1 :invoke :txn [[:append "x" 1]]]
                                [1 :ok :txn [[:append "x" 1]]]

@@ -1,19 +1,19 @@
 (ns jepsen.balsa.lock-test
-  "Small histories of a lock, each with its verdict. Times are in milliseconds."
+  "Tests the lock checker on small histories. Times are in milliseconds."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.lock :as lock]))
 
 (defn- hold
-  "Asked and got it, gave it back, and wrote at these revisions."
+  "Returns an operation that requested, acquired and released the lock at these times, and wrote at these revisions."
   [fence [asked got gave] & writes]
   [:ok :hold ["a" fence] {:me (str "p" fence), :asked (* 1000000 asked), :got (* 1000000 got), :gave (* 1000000 gave),
                           :writing (* 1000000 (dec gave)), :writes (vec writes)}])
 
-(defn- who "Was told who holds it." [fence me] [:ok :who ["a" fence me]])
+(defn- who "Returns a query that reported this holder." [fence me] [:ok :who ["a" fence me]])
 
 (defn- who-during
-  "Queried the holder between these times."
+  "Returns a query for the holder that ran between these times."
   [fence asked got]
   (conj (who fence nil) {:asked (* 1000000 asked), :got (* 1000000 got)}))
 
@@ -30,7 +30,7 @@
     #{:holder-denied} [(hold 1 [0 1 3000] 2) (who-during nil 2500 2600)]
     #{:holder-denied} [(hold 3 [0 1 9] 4) (who-during 1 5 6)]
     #{:late-writes} [(hold 1 [0 1 3000] 2 5) (hold 3 [1990 2500 2600] 4)]
-    ;; Both believe to hold it, one by the fence of the other.
+    ;; Two clients believe that they hold the lock at once; two grants have the same fencing token.
     #{:held-by-two} [(hold 1 [0 1 900] 2) (hold 3 [10 500 600] 4)]
     #{:held-by-two} [(hold 1 [0 1 9] 2) (hold 1 [10 11 19] 4)]
     #{:gone-back} [(hold 1 [0 1 9] 2) (who 3 "p3") (who 1 "p1")]

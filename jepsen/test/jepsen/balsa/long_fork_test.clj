@@ -1,5 +1,5 @@
 (ns jepsen.balsa.long-fork-test
-  "Looks at groups of keys, each with its verdict."
+  "Tests the long-fork checker on small histories."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn together]]
             [jepsen.balsa.long-fork :as long-fork]))
@@ -11,7 +11,7 @@
     true (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{1 2}]])
     true (together [:ok :write [0 1]] [:ok :write [1 2]] [:ok :read [0 #{1}]] [:ok :read [1 #{2}]])
     true (in-turn [:info :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])
-    ;; Two orders, also with another read between them; and a read that is late.
+    ;; Invalid: opposite orders, the same among additional reads, and a read that misses an acknowledged write.
     false (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{2}]])
     false (together [:ok :read [0 #{1}]] [:ok :read [0 #{2 3}]] [:ok :read [0 #{1 2 3}]] [:ok :read [0 #{}]])
     false (in-turn [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])))

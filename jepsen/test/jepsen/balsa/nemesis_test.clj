@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis-test
-  "What proves a fault."
+  "Tests how the nemesis detects paused processes, and handles servers that have exited."
   (:require [clojure.java.shell :as shell]
             [clojure.test :refer [deftest is]]
             [jepsen.balsa.db :as db]

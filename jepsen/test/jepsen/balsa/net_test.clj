@@ -1,5 +1,5 @@
 (ns jepsen.balsa.net-test
-  "Every partition leaves the links that its name says."
+  "Tests that each partition shape cuts the links that its name implies."
   (:require [clojure.test :refer [deftest is testing]]
             [jepsen.balsa.net :as net]
             [jepsen.balsa.random :as random]))

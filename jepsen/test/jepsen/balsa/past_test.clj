@@ -1,5 +1,5 @@
 (ns jepsen.balsa.past-test
-  "The checker of past reads accepts correct histories, and names each kind of anomaly."
+  "Tests that the checker of past reads accepts correct histories, and names each kind of anomaly."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.histories :as histories]
             [jepsen.balsa.past.checker :as past]
@@ -68,7 +68,7 @@
     (are [expected replay] (= expected (problem replay))
       nil {}
       nil {:from 1, :before {"a" [1 "1"]}, :to 4, :after {"a" [3 "2"], "b" [3 "3"]}, :changes [update-a create-b]}
-      :missed-change {:changes [create-b]} ; Both listings agree with it.
+      :missed-change {:changes [create-b]} ; Both listings are consistent with these changes.
       :missed-change {:changes [create update-a delete]}
       :out-of-order {:changes [create update-a delete create-b]}
       :out-of-order {:from 1}

@@ -1,10 +1,10 @@
 (ns jepsen.balsa.program-test
-  "What a program answers is told from all else that it says."
+  "Tests that a program's responses are separated from its log output."
   (:require [clojure.test :refer [deftest is]]
             [jepsen.balsa.program :as program]))
 
 (defn -main
-  "Answers each line with itself, and logs first, as libraries do."
+  "Echoes each input line, after logging a line as a library might."
   []
   (loop [answer (pr-str :ready)]
     (when answer

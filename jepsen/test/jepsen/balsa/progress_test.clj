@@ -1,5 +1,5 @@
 (ns jepsen.balsa.progress-test
-  "The console output of a run."
+  "Tests the console output of a run."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.progress :as progress]))
 

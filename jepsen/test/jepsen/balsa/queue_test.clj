@@ -1,12 +1,12 @@
 (ns jepsen.balsa.queue-test
-  "Small histories of a queue, each with its verdict. Keys are letters."
+  "Tests the queue checker on small histories. Keys are letters."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.queue :as queue]))
 
-(defn- add "Was acknowledged." [& added] [:ok :add (vec added)])
-(defn- take-at "Was acknowledged at this revision." [revision & taken] [:ok :take (vec taken) {:revision revision}])
-(defn- look "Saw these." [& left] [:ok :look (vec left)])
+(defn- add "Returns an acknowledged add." [& added] [:ok :add (vec added)])
+(defn- take-at "A take acknowledged at this revision." [revision & taken] [:ok :take (vec taken) {:revision revision}])
+(defn- look "Returns a read of the queue that found these entries." [& left] [:ok :look (vec left)])
 
 (deftest verdicts
   (are [found ops] (= found (let [verdict (queue/check-queue {} (apply in-turn ops))]
@@ -14,7 +14,7 @@
     :unknown []
     :unknown [(add "a" 1) (look ["a" 1])]
     true [(add "a" 1) (add "b" 2) (take-at 3 "a" 1) (look ["b" 2])]
-    ;; Nobody knows whether it was added, or taken.
+    ;; Adds and takes with an unknown outcome.
     true [(add "a" 1) [:info :add [nil 2]] (take-at 4 "a" 1) (look ["b" 2])]
     true [(add "a" 1) [:info :add [nil 2]] (take-at 4 "a" 1) (look)]
     true [(add "a" 1) (add "b" 2) (take-at 3 "a" 1) [:info :take ["b" 2]] (look)]

@@ -1,18 +1,19 @@
 (ns jepsen.balsa.read-write-lock-test
-  "Small histories of a read-write lock, each with its verdict."
+  "Tests the read-write lock checker on small histories."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.recipes.read-write-lock :as read-write-lock]))
 
 (defn- writer
-  "Held the lock between two times, and wrote at the revisions. For nil, it had lost the lock, and the write was rejected."
+  "Returns the operation of a writer that held the lock between two times, and wrote at these revisions. A nil revision is a
+  write that was rejected because the lock was lost."
   [token [got gave] & revisions]
   [:ok :hold {} {:key token, :asked got, :got got, :gave gave
                  :writes (for [revision revisions]
                            {:type :ok, :asked gave, :answered gave, :alive? (some? revision), :revision revision})}])
 
 (defn- reader
-  "The same, for a reader that registered at a revision."
+  "Like `writer`, but for a reader that registered at this revision."
   [revision & more]
   (apply writer (format "rwlocks/index/%020d" revision) more))
 
@@ -24,7 +25,7 @@
     :unknown sharing
     :unknown [(reader 1 [0 5] 3 nil) (writer 5 [7 8] 6)]
     true (conj sharing (writer 5 [7 8] 6))
-    ;; The writer queued while the reader was still at work.
+    ;; The writer joined the queue while the reader still held the lock.
     true (conj sharing (reader 10 [10 12] 12) (writer 11 [13 14] 13))
 
     #{:writer-not-alone} (conj sharing (writer 5 [4 8] 6))

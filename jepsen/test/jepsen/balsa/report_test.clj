@@ -1,5 +1,5 @@
 (ns jepsen.balsa.report-test
-  "What a run tells about itself: availability, pictures, and the pages that show them."
+  "Tests the reports of a run: availability, plots, the timeline, and the web server that shows them."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [clojure.test :refer [deftest is]]
@@ -12,12 +12,12 @@
            (java.nio.file.attribute FileAttribute)))
 
 (defn- at
-  "A record at so many milliseconds."
+  "Returns the record with this time in milliseconds."
   [ms op]
   (assoc op :time (* ms 1000000)))
 
 (def ^:private run
-  "Probes that succeed at 10 and 500 ms, one that never ends, and a kill at 100 that lasted until 300."
+  "A history with probes that succeed at 10 and 500 ms, one that never completes, and a kill from 100 to 300 ms."
   (map-indexed #(assoc %2 :index %1)
                [(at 5 {:process 3, :type :invoke, :f :probe})
                 (at 10 {:process 3, :type :ok, :f :probe})

@@ -1,34 +1,35 @@
 (ns jepsen.balsa.semaphore-test
-  "Small histories of a semaphore with two permits, each with its verdict. Times are in milliseconds; the ttl is 5,000."
+  "Tests the semaphore checker on small histories with two permits. Times are in milliseconds; the TTL is 5,000."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.recipes.semaphore :as semaphore]))
 
-(defn- nanos "Of milliseconds." [ms] (* 1000000 ms))
+(defn- nanos "Converts milliseconds to nanoseconds." [ms] (* 1000000 ms))
 
 (defn- write
-  "Was asked for and answered at these times, by who took his permit for alive or not. It took place at the revision, or not
-  at all."
+  "Returns a write that was sent and completed at these times. alive? is whether the client considered its permit valid. A
+  nil revision means that the write was rejected."
   [[asked answered] alive? revision]
   {:type :ok, :asked (nanos asked), :answered (nanos answered), :alive? alive?, :revision revision})
 
 (defn- hold
-  "Asked for a permit, got the one of this revision and gave it back."
+  "Returns an operation that requested, acquired and released a permit at these times. The permit was created at this
+  revision."
   [revision [asked got gave] & writes]
   [:ok :hold {} {:key (format "semaphores/pool/%020d" revision), :asked (nanos asked), :got (nanos got), :gave (nanos gave)
                  :writes (vec writes)}])
 
-(defn- last-hold "The same, when nothing was broken any more." [& more]
+(defn- last-hold "Like `hold`, but in the final phase, after all faults have ended." [& more]
   (assoc (apply hold more) 2 {:last? true}))
 
-(defn- killed "The same, by a client that was killed when it would have given the permit back." [& more]
+(defn- killed "Like `hold`, but the client is killed instead of releasing the permit." [& more]
   (assoc (apply hold more) 2 {:fault [:holding :kill]}))
 
-(defn- look "Saw so many permits in use." [n] [:ok :look nil {:value (vec (range n))}])
-(defn- last-look "The same, at the end." [n] [:ok :look :none {:value (vec (range n))}])
+(defn- look "Returns a read that found n permits in use." [n] [:ok :look nil {:value (vec (range n))}])
+(defn- last-look "Like `look`, but in the final phase." [n] [:ok :look :none {:value (vec (range n))}])
 
 (def ^:private late
-  "Was paused, and wrote too late."
+  "A holder that was paused, and wrote after its permit had expired."
   (hold 1 [0 1 18100] (write [2 3] true 2) (write [18001 18002] false nil)))
 
 (deftest verdicts
@@ -40,16 +41,16 @@
     true [late (hold 3 [0 4 9] (write [5 6] true 4)) (hold 9 [0 17000 17900] (write [17001 17002] true 10)) (look 0)]
     true [late (last-hold 21 [20000 26000 26001]) (last-look 0)]
     true [late (killed 20 [20000 20001 30000]) (last-hold 21 [20000 36000 36001]) (last-look 0)]
-    ;; A client may be slow between its question and its write.
+    ;; A client may be delayed between checking its permit and writing.
     true [late (hold 3 [0 1 4000] (write [2 3900] true nil))]
 
     #{:too-many-in-use} [late (look 3)]
-    ;; By revisions: three permits, and the first is still good for a write.
+    ;; In revision order: three permits exist, and the first still authorizes a write.
     #{:too-many-effects} [late
                           (hold 10 [20000 20001 20009] (write [20002 20003] true 13))
                           (hold 11 [20010 20011 20019] (write [20012 20013] true 14))
                           (hold 12 [20020 20021 20029] (write [20022 20023] true 15))]
-    ;; By the clock: three take theirs for alive, though their writes came one after the other.
+    ;; In real time: three clients consider their permits valid at once, although their writes are sequential.
     #{:too-many-holders} [late
                           (hold 10 [20000 20001 20100] (write [20050 20051] true 11))
                           (hold 12 [20000 20002 20100] (write [20050 20052] true 13))

@@ -1,11 +1,11 @@
 (ns jepsen.balsa.set-test
-  "Small histories of a set, each with its verdict."
+  "Tests the set checker on small histories."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.histories :refer [in-turn]]
             [jepsen.balsa.set :as set]))
 
 (defn- history
-  "Operations one after the other, each [f value type], as a history."
+  "Builds a history of sequential operations, each given as [f value type]."
   [ops]
   (map-indexed #(assoc %2 :index %1)
                (mapcat (fn [[f value type]]
@@ -31,7 +31,7 @@
     false [[:add 1 :fail] [:read [1] :ok]]
     false [[:read [7] :ok]]
     false [[:add 1 :ok] [:read [1 1] :ok]]
-    ;; Of another set, which was not read.
+    ;; Element 777 belongs to another set, which was never read.
     :unknown [[:add 1 :ok] [:add 777 :ok] [:read [1] :ok]]))
 
 (deftest a-backup-must-succeed-and-be-current

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.stale-test
-  "Stale reads, each with its verdict."
+  "Tests the stale read checker."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.stale :as stale]))
 
@@ -18,7 +18,7 @@
     true 4 "1" 2 9
     true 1 nil nil 9
     true 9 "3" 7 9
-    ;; Older than it says, newer than it says, another value, and not written yet.
+    ;; Invalid: older than the reported revision, newer than it, a wrong value, and a value from the future.
     false 5 "1" 2 9
     false 3 nil nil 9
     false 4 "2" 5 9

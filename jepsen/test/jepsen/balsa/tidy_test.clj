@@ -1,5 +1,5 @@
 (ns jepsen.balsa.tidy-test
-  "What the sources of the suite hold to."
+  "Checks the style rules for the suite's sources: docstrings, file length and line length."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [clojure.test :refer [deftest is testing]])
@@ -14,7 +14,7 @@
   (filter #(str/ends-with? (.getName ^java.io.File %) ".clj") (file-seq (io/file directory))))
 
 (defn- forms
-  "The top-level forms of a file. Their keywords with an alias are not looked up."
+  "Returns the top-level forms of a file, without resolving the aliases of keywords."
   [file]
   (binding [*read-eval* false]
     (with-open [in (PushbackReader. (io/reader file))]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.watch-test
-  "What a watcher makes of the text that it gets."
+  "Tests how a watcher parses the event stream and converts it to steps."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.stream :as stream]
             [jepsen.balsa.watch :as watch]))
@@ -10,12 +10,12 @@
          (stream/server-sent ["retry: 1000" ""
                               "event: put" "data: {\"type\":\"put\",\"revision\":7,\"key\":\"a\",\"more\":true}" ""
                               "id: 7" "event: delete" "data: {\"type\":\"delete\",\"revision\":7,\"key\":\"b\"}" ""
-                              ;; Cut off before its end.
+                              ;; This event is truncated: its terminating blank line is missing.
                               "id: 8" "event: put" "data: {\"type\":\"put\",\"revision\":8,\"key\":\"a\"}"]))))
 
-(defn- put "An event." [revision key whole] {:type "put", :revision revision, :key key, :value "v", :whole whole})
-(defn- delete "An event." [revision key whole] {:type "delete", :revision revision, :key key, :whole whole})
-(defn- progress "An event." [revision] {:type "progress", :revision revision, :whole true})
+(defn- put "Returns a put event." [revision key whole] {:type "put", :revision revision, :key key, :value "v", :whole whole})
+(defn- delete "Returns a delete event." [revision key whole] {:type "delete", :revision revision, :key key, :whole whole})
+(defn- progress "Returns a progress event." [revision] {:type "progress", :revision revision, :whole true})
 
 (deftest steps-of-a-watcher
   (are [anew? initial? steps events] (= steps (watch/steps anew? initial? events))
