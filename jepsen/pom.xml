@@ -34,7 +34,7 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
     </dependency>
-    <!-- Server processes, loop devices and planted bugs. -->
+    <!-- Test utilities for server processes, loop devices and planted bugs. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>
@@ -89,7 +89,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- For jepsen/run, which takes everything else from the server's jar and the sources. -->
+        <!-- Copies the libraries for jepsen/run, which loads everything else from the server's jar and the sources. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

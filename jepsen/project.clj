@@ -1,7 +1,7 @@
 (defproject io.balsa/jepsen "0.8.0-SNAPSHOT"
   :description "The workloads of this module under Jepsen's own library, for those who have five machines"
   :license {:name "Apache-2.0"}
-  ;; From 0.3.12 on a kill finds no process, and the test passes without a fault.
+  ;; Stay on Jepsen 0.3.11: from 0.3.12, the kill fault finds no process, so the test passes without a fault.
   :dependencies [[org.clojure/clojure "1.12.7"]
                  [org.clojure/data.json "2.5.2"]
                  [io.etcd/jetcd-core "0.8.7"]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.library
-  "The same workloads under Jepsen's own library: over SSH, with its generators and nemeses, Knossos and Elle.
+  "Runs the same workloads with the Jepsen library: over SSH, with its generators and nemeses, and with Knossos and Elle.
 
     lein run test --nodes n1,n2,n3,n4,n5 --workload register --time-limit 300"
   (:require [clojure.string :as str]
@@ -19,7 +19,7 @@
             [knossos.model :as model]))
 
 (def ^:private supported-workloads
-  "This mode opens no etcd port and changes no members."
+  "Excludes the workloads that need the etcd port or membership changes, which this mode lacks."
   (apply dissoc workloads "member" (keys etcd/workloads)))
 
 (def ^:private second-nanos 1000000000)
@@ -32,7 +32,7 @@
   (teardown! [_ _])
   (close! [_ _] (balsa/close! client)))
 
-;; Ends a generator once (conclusive? history) holds. Checks that at the time check-at, and then every five seconds.
+;; Ends a generator once (conclusive? history) is true. Evaluates that at the time check-at, and then every five seconds.
 (defrecord UntilConclusive [conclusive? check-at history generator]
   gen/Generator
   (op [this test ctx]
@@ -52,25 +52,26 @@
   (evidence/checker (update test :faults zipmap (repeat nil)) history))
 
 (defn- translated
-  "A checker of the library, given the history with each client operation changed by f."
+  "Wraps a Jepsen checker so that f transforms each client operation before the check."
   [f checker]
   (reify checker/Checker
     (check [_ test history opts]
       (checker/check checker test (h/map #(if (= :nemesis (:process %)) % (f %)) history) opts))))
 
 (defn- ours
-  "A checker of ours for the library."
+  "Adapts one of this suite's checker functions to Jepsen's Checker protocol."
   [checker]
   (reify checker/Checker
     (check [_ test history _] (checker test history))))
 
 (def ^:private lists-by-elle
-  "Elle's verdict on lists that grow."
+  "Elle's checker for list-append histories."
   (translated #(assoc % :f :txn :value (lists/steps %))
               (elle/checker {:consistency-models [:strict-serializable]})))
 
 (def ^:private second-opinions
-  "What Knossos and Elle say. To Knossos a read of nil is always right, so an absent key is a value."
+  "Additional Knossos and Elle checkers, by workload. Knossos accepts any read of nil, so a missing key is mapped to
+  :absent."
   {"register" (translated (fn [{:keys [f type value] :as op}]
                             (let [[k v] value]
                               (assoc op :value (independent/tuple k (if (= [:read :ok nil] [f type v]) :absent v)))))
@@ -79,7 +80,7 @@
    "txn" lists-by-elle})
 
 (defn balsa-test
-  "A test of the library out of its options."
+  "Builds a Jepsen test map from the command-line options."
   [{:keys [workload nodes rate time-limit] :as opts}]
   (let [{:keys [client generator final-generator final-phases checker enough server-args] :as ours-too}
         ((workloads workload) opts)
@@ -116,7 +117,7 @@
                         (second-opinions workload) (assoc :second-opinion (second-opinions workload))))})))
 
 (defn -main
-  "The library's own command line."
+  "Runs the Jepsen library's command-line interface."
   [& args]
   (cli/run! (merge (cli/serve-cmd)
                    (cli/single-test-cmd

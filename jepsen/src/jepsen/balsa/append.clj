@@ -1,5 +1,5 @@
 (ns jepsen.balsa.append
-  "Lists that grow by compare-and-set, judged by jepsen.balsa.lists."
+  "The list-append workload: appends to lists by compare-and-set. Checked by jepsen.balsa.lists."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -13,22 +13,23 @@
 (def ^:private attempts-max 5)
 
 (defn elements
-  "A list as it is stored."
+  "Parses a stored list into a vector of numbers."
   [text]
   (if text (mapv parse-long (str/split text #" ")) []))
 
 (defn add
-  "A stored list with one more element."
+  "Returns the stored form of a list with the element appended."
   [text element]
   (str/join " " (remove nil? [text element])))
 
 (defn key-after
-  "One of the keys that are in use after so many elements: each gets some, then others take its place."
+  "Returns a random key from the group that is active after n appends. Each group of keys receives a fixed number of
+  elements, and is then replaced by the next."
   [prefix n]
   (str prefix (+ (* keys-at-once (quot n (* keys-at-once elements-per-key))) (random/below keys-at-once))))
 
 (defn all-keys
-  "Every key that was in use until there were so many elements."
+  "Returns all keys that were active during the first n appends."
   [prefix n]
   (map #(str prefix %) (range (* keys-at-once (inc (quot n (* keys-at-once elements-per-key)))))))
 
@@ -44,7 +45,7 @@
                 (assoc op :type (if written :ok :fail))))))
 
 (defn- generator
-  "Appends and reads."
+  "Returns a generator of appends and reads."
   [appends]
   (fn [_test _ctx]
     (if (zero? (random/below 2))
@@ -53,7 +54,7 @@
         {:f :append, :value [(key-after "a" n) n]}))))
 
 (defn workload
-  "At the end each list is read."
+  "Returns the workload. The final phase reads every list."
   [_opts]
   (let [appends (atom 0)]
     {:client (->AppendClient nil)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.availability
-  "How long nobody was served, by operations whose clients never wait long. Clients that wait at an old leader would make it
-  look worse than it is, so each server has a prober, which writes a key of its own and soon gives up."
+  "Measures how long the cluster was unavailable. Regular clients can block on a former leader, which would exaggerate
+  outages. Each server therefore has a prober, which writes a dedicated key with a short timeout."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
@@ -24,7 +24,8 @@
     (assoc op :type :ok)))
 
 (defn- served
-  "From when on, by the time at which it was asked for, the next success came at what time."
+  "Returns a sorted map from the start time of each successful probe to the earliest completion of any probe that started
+  then or later."
   ^TreeMap [probes]
   (let [served (TreeMap.)]
     (reduce (fn [earliest {:keys [time invoked]}]
@@ -36,12 +37,12 @@
     served))
 
 (defn- millis
-  "Nanoseconds as whole milliseconds."
+  "Converts nanoseconds to whole milliseconds."
   [nanos]
   (quot nanos 1000000))
 
 (defn- spread
-  "How many there are, the median and the greatest."
+  "Returns the count, median and maximum of the durations."
   [millis]
   (let [sorted (vec (sort millis))]
     {:count (count sorted), :median-ms (nth sorted (quot (count sorted) 2)), :max-ms (peek sorted)}))

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.backup
-  "A backup as a read: it must contain every write that was acknowledged before it began."
+  "Treats a backup as a read: it must contain every write that was acknowledged before it began."
   (:require [jepsen.balsa.kv :as kv])
   (:import (io.balsa.backup BackupReader)
            (io.balsa.kv.machine StateRecords)
@@ -8,7 +8,7 @@
            (java.util.function BiConsumer)))
 
 (def ^:private timeout-ms
-  "A backup waits for a checkpoint, which starts at once but can be slow under faults."
+  "A backup waits for a checkpoint, which starts immediately but can be slow under faults."
   10000)
 
 (defn- contents
@@ -27,7 +27,7 @@
     @found))
 
 (defn take!
-  "Downloads a backup, and returns its keys and values. Without one it throws an ex-info with :type and :error."
+  "Downloads a backup, and returns its keys and values. If the download fails, throws an ex-info with :type and :error."
   [server]
   (let [{:keys [status bytes body error]}
         (binding [kv/*timeout-ms* timeout-ms]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.bank
-  "Money goes from account to account. Each is a key of its own, begins with nothing and may owe a little. Whoever looks at
-  all of them at once sees that they come to nothing together, and that none owes more than it may."
+  "The bank workload: transfers money between accounts. Each account is a key that starts at zero and has an overdraft
+  limit. In every atomic read of all accounts, the balances must sum to zero, and none may exceed the limit."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]
@@ -13,7 +13,8 @@
 (def ^:private attempts-max 8)
 
 (defn- transfer!
-  "Moves money, provided that the account may owe as much, and that this is still so when it is taken: :ok, or why not."
+  "Transfers money if the source account stays within its overdraft limit, in a transaction that is conditional on that
+  account being unchanged. Returns :ok, or the reason for the failure."
   [server {:keys [from to amount]}]
   (loop [attempts attempts-max]
     (let [{:keys [found mod-revision]} (kv/get server from)]
@@ -46,13 +47,13 @@
                      (seen revision items))))))
 
 (defn- whole?
-  "Whether no money was lost or made."
+  "Returns whether the balances sum to zero and all are within the overdraft limit."
   [balances]
   (and (every? #(<= (- credit) %) (vals balances))
        (zero? (reduce + (vals balances)))))
 
 (defn check-bank
-  "Holds each look at the accounts to the sum, and those of one revision to each other."
+  "Checks that every read of the accounts has valid balances, and that reads at the same revision are equal."
   [_test history]
   (let [reads (filter #(and (#{:read :read-page} (:f %)) (= :ok (:type %))) (history/completions history))
         show #(dissoc % :invoked :calls)
@@ -67,7 +68,7 @@
       (seq differing) (assoc :differing-at-one-revision (mapv show (take 2 (first differing)))))))
 
 (defn- generator
-  "Transfers, and reads of both kinds."
+  "Generates transfers, and reads by transaction or by listing."
   [_test _ctx]
   (case (int (random/below 4))
     0 {:f :read, :value nil}
@@ -76,7 +77,7 @@
       {:f :transfer, :value {:from from, :to to, :amount (random/between 1 20)}})))
 
 (defn workload
-  "At the end the accounts are read at every server."
+  "Returns the workload. The final phase reads the accounts in both ways, once per server."
   [{:keys [nodes]}]
   {:client (->BankClient nil)
    :generator generator

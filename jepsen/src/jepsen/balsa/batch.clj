@@ -1,5 +1,6 @@
 (ns jepsen.balsa.batch
-  "Many writes, or many reads, in one request: each has an outcome of its own and is judged as if it had come alone."
+  "The batch workload: sends several writes or several reads per request. Each has its own outcome, and is checked as if it
+  had been sent separately."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
@@ -10,7 +11,7 @@
 (def ^:private batch-max 8)
 
 (defn- together
-  "One outcome for a batch: known only if all of its parts are."
+  "Returns the outcome of a batch: :info if any call is :info, otherwise :ok if any call succeeded, otherwise :fail."
   [calls]
   (let [types (set (map :type calls))]
     (cond (types :info) :info
@@ -32,7 +33,7 @@
         error (assoc :error error)))))
 
 (defn- generator
-  "Batches of up to batch-max different keys."
+  "Returns a generator of batches with up to batch-max distinct keys."
   []
   (let [values (atom 0)]
     (fn [_test _ctx]
@@ -42,7 +43,7 @@
           {:f :write, :value (mapv #(vector % (swap! values inc)) some-keys)})))))
 
 (defn workload
-  "Every answer must be that of a store which does one thing after the other."
+  "Returns the workload, which checks that the calls are linearizable."
   [_opts]
   {:client (->BatchClient nil)
    :generator (generator)

@@ -1,15 +1,15 @@
 (ns jepsen.balsa.changes
-  "Whether watchers were told what has happened: every change that they wanted, once, in order, each revision as a whole.
-  What has happened is what writers were told, and what any watcher was."
+  "Checks that watchers receive every change that matches their selectors exactly once, in order, and in complete revisions.
+  The expected changes are the acknowledged writes plus all changes that any watcher received."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
 (def ^:private told-min
-  "With fewer changes a run has shown nothing."
+  "A run in which watchers received fewer revisions is inconclusive."
   50)
 
 (defn- written
-  "What a call writes if it is applied, as [key value]."
+  "Returns the [key value] pairs that a call writes if it is applied."
   [{:keys [f key value then]}]
   (case f
     :put [[key value]]
@@ -17,26 +17,26 @@
     nil))
 
 (defn- changes-of
-  "What an acknowledged call has changed, as [revision key value]."
+  "Returns the changes that an acknowledged call made, each as [revision key value]."
   [{:keys [type key conflict deleted revision succeeded] :as call}]
   (when (and (= :ok type) (not conflict) (not (false? succeeded)))
     (concat (for [[key value] (written call)] [revision key value])
             (when (= 1 deleted) [[revision key nil]]))))
 
 (defn- refused
-  "What was refused, and is not in any other write, as [key value]."
+  "Returns the [key value] pairs that occur only in rejected writes."
   [calls]
   (let [{refused true, others false} (group-by #(= :fail (:type %)) calls)]
     (reduce disj (set (mapcat written refused)) (mapcat written others))))
 
 (defn- told
-  "What a step of a watcher says, as [revision key value]."
+  "Returns the changes that a watcher's step reports, each as [revision key value]."
   [[what _ part]]
   (for [[key [revision value]] part :when (or value (not= :state what))]
     [revision key value]))
 
 (defn- wanted?
-  "Whether the watcher wants to know about the key."
+  "Returns whether the key matches the watcher's selectors."
   [selectors key]
   (or (empty? selectors)
       (some (fn [selector]
@@ -45,7 +45,7 @@
             selectors)))
 
 (defn- wanted
-  "Of what revisions have changed, what the watcher wants."
+  "Restricts the changes of each revision to the keys that match the selectors, and omits revisions without any."
   [selectors changes]
   (for [[revision by-key] changes
         :let [by-key (into {} (filter #(wanted? selectors (key %))) by-key)]
@@ -53,7 +53,8 @@
     [revision by-key]))
 
 (defn- state-wrong
-  "Keys of a state that are not as they were at its revision. One is missing if nobody can have deleted it."
+  "Returns the keys whose version in a watcher's snapshot is wrong for its revision. A missing key counts only if no delete
+  can explain it."
   [{:keys [by-key maybe-deleted]} selectors revision part]
   (for [[key versions] by-key
         :let [[newest value] (first (rsubseq versions <= revision))
@@ -65,8 +66,8 @@
     [key {:seen-at seen-at, :newest newest}]))
 
 (defn- judge-step
-  "What is wrong with a step of a watcher that was told everything up to the revision :after, or nil. One that begins anew
-  begins with all that was known before, at least."
+  "Returns the anomaly in a watcher's step, or nil. The watcher has received all changes up to the revision `after`. If that
+  is nil, it has just started, and must not start before the revision `known`."
   [{:keys [by-revision] :as happened} selectors after known [what revision part]]
   (let [missed (when after (wanted selectors (subseq by-revision > after < revision)))
         now (get by-revision revision)
@@ -85,7 +86,7 @@
                         [:another-state (vec (take 3 wrong))]))))
 
 (defn- judge-watcher
-  "The first thing that is wrong with what a watcher was told, or nil. Its operations are in order."
+  "Returns the first anomaly in one watcher's operations, or nil. The operations must be in order."
   [happened known-before ops]
   (let [steps (for [{{:keys [steps selectors watcher]} :value, :keys [index invoked]} ops, step steps]
                 {:watcher watcher, :index index, :selectors selectors, :step step, :began (:time invoked)})]
@@ -96,7 +97,7 @@
                     {} steps))))
 
 (defn- known-before
-  "A function that says the newest revision of which somebody knew at a time."
+  "Returns a function from a time to the highest revision that any client had seen by then."
   [calls]
   (let [by-end (reduce (fn [by-end {:keys [end revision]}]
                          (assoc by-end end (max revision (if-let [[_ newest] (first (rseq by-end))] newest 0))))
@@ -106,19 +107,19 @@
       (or (second (first (rsubseq by-end < time))) 0))))
 
 (defn- watches
-  "What watchers were told, operation by operation."
+  "Returns the completed watch operations that have steps."
   [history]
   (filter #(and (= :watch (:f %)) (:steps (:value %))) (history/completions history)))
 
 (defn told-enough
-  "Unknown unless watchers were told of some changes."
+  "Returns :unknown unless the watchers received enough changes."
   [_test history]
   (let [changes (count (for [{{:keys [steps]} :value} (watches history), [what] steps :when (= :changes what)] what))]
     {:valid? (if (<= told-min changes) true :unknown)
      :revisions-told changes}))
 
 (defn check
-  "Holds what watchers were told to what writers were, and to each other."
+  "Checks the changes that watchers received against the results of the writes, and against each other."
   [test history]
   (let [calls (history/calls history)
         ops (watches history)

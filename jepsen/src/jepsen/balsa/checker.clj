@@ -1,13 +1,14 @@
 (ns jepsen.balsa.checker
-  "Checkers are functions of a test and its history; what they return has :valid?, which is true, false or :unknown."
+  "Common checkers. A checker is a function of a test and its history. It returns a map whose :valid? is true, false or
+  :unknown."
   (:require [jepsen.balsa.history :as history]))
 
 (def ^:private ok-min
-  "With fewer operations of a kind that took place, a run has shown nothing about it."
+  "A run is inconclusive if any kind of operation succeeded fewer times than this."
   10)
 
 (defn merge-valid
-  "One verdict of many: false beats :unknown, which beats true."
+  "Merges verdicts: false takes precedence over :unknown, and :unknown over true."
   [verdicts]
   (let [verdicts (set verdicts)]
     (cond
@@ -16,20 +17,22 @@
       :else :unknown)))
 
 (defn compose
-  "A checker out of a map of them; its result has theirs by name."
+  "Combines a map of checkers into one checker, whose result contains each of their results under the same key."
   [checkers]
   (fn [test history]
     (let [results (update-vals checkers #(% test history))]
       (assoc results :valid? (merge-valid (map :valid? (vals results)))))))
 
 (defn verdict
-  "Returns a result with the figures and two examples of each kind of anomaly. Without any, it is valid if conclusive?."
+  "Returns a result with the statistics in `figures` and up to two examples of each kind of anomaly. Without anomalies, it
+  is valid if conclusive? is true, and otherwise :unknown."
   [conclusive? figures anomalies]
   (let [found (into {} (for [[kind examples] anomalies :when (seq examples)] [kind (vec (take 2 examples))]))]
     (merge {:valid? (cond (seq found) false conclusive? true :else :unknown)} figures found)))
 
 (defn stats
-  "Counts outcomes by kind of operation. Unknown unless each kind that the workload tried took place often enough."
+  "Counts outcomes by kind of operation. Returns :unknown unless each kind that the workload attempted succeeded often
+  enough."
   [_test history]
   (let [by-f (update-vals (group-by :f (remove #(= :probe (:f %)) (history/completions history)))
                           #(merge {:ok 0, :fail 0, :info 0} (frequencies (map :type %))))
@@ -39,15 +42,15 @@
       (seq rare) (assoc :why (str "fewer than " ok-min " :ok operations: " (vec rare))))))
 
 (defn errors
-  "Counts the workload's calls by outcome, and why operations had no answer. Says nothing about validity."
+  "Counts the workload's calls by outcome, and its operations by error. The result is always valid."
   [_test history]
   {:valid? true
    :calls (merge {:ok 0, :fail 0, :info 0} (frequencies (map :type (history/calls (remove #(= :probe (:f %)) history)))))
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Unknown unless each kind of fault that was asked for is shown to have happened, and the cluster is whole at the end.
-  Invalid if a step itself found an anomaly."
+  "Returns :unknown unless each requested kind of fault was confirmed, no nemesis step failed, and the run was not cut
+  short. Returns invalid if a step itself found an anomaly."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

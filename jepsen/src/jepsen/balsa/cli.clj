@@ -1,5 +1,6 @@
 (ns jepsen.balsa.cli
-  "The command line: jepsen/run COMMAND. Exit codes are for scripts: 0 valid, 1 invalid, 2 unknown or not even run."
+  "The command line: jepsen/run COMMAND. Exits with 0 if the result is valid, 1 if it is invalid, and 2 if it is unknown or
+  the test did not run."
   (:require [clojure.java.io :as io]
             [clojure.pprint :as pprint]
             [clojure.string :as str]
@@ -15,17 +16,17 @@
             [jepsen.balsa.tests :as tests]))
 
 (defn- names
-  "The keys of a map for a message."
+  "Returns the keys of a map as a sorted, comma-separated string."
   [options]
   (str/join ", " (sort (map name (keys options)))))
 
 (defn- parse-nemesis
-  "Names of faults, separated by commas."
+  "Parses a comma-separated list of fault names."
   [text]
   (if (= "none" text) [] (mapv keyword (str/split text #","))))
 
 (defn- number
-  "An option that takes a whole number from 1 to most."
+  "Returns the specification of an option that takes an integer from 1 to `most`."
   [flag what default most]
   [nil flag what :default default :parse-fn parse-long
    :validate [#(and % (<= 1 % most)) (str "must be 1 to " most)]])
@@ -88,12 +89,13 @@
              "Exit codes: 0 valid, 1 invalid, 2 unknown. For controls: 0 all bugs detected, 1 a bug was missed."]))
 
 (defn- exit-code
-  "0, 1 or 2 for a verdict."
+  "Returns the exit code for a verdict."
   [valid?]
   (case valid? true 0, false 1, (:unknown nil) 2))
 
 (defn- report!
-  "Prints the results, in full or only the verdict, and returns it."
+  "Prints a summary of the results, and returns the verdict. Also prints the full results if full? is set or the run is not
+  valid."
   [test {:keys [valid?] :as results} full?]
   (when (or full? (not (true? valid?)))
     (pprint/pprint results))
@@ -104,7 +106,7 @@
   valid?)
 
 (defn- test!
-  "Runs one test; its verdict, or nil when it cannot run here."
+  "Runs one test. Returns its verdict, or nil if the test is skipped."
   [opts]
   (let [opts (tests/with-groups-expanded opts)
         {:keys [dir] :as test} (tests/prepare opts)]
@@ -113,7 +115,7 @@
       (report! test (core/run-test! (assoc test :progress? true)) false))))
 
 (defn- test-all!
-  "Runs the matrix; the worst verdict."
+  "Runs every test of the matrix, and returns the worst verdict."
   [opts matrix]
   (checker/merge-valid
    (remove nil? (mapv (fn [[workload nemesis more]]
@@ -121,7 +123,7 @@
                       matrix))))
 
 (defn conflict
-  "Returns why the options of a single test do not fit together, or nil."
+  "Returns why the options of a single test are incompatible, or nil."
   [{:keys [client-kind via workload] :as opts}]
   (cond
     (and (= "java" client-kind) (not-any? #{workload} (conj tests/key-workloads "client-register")))
@@ -133,7 +135,7 @@
     :else (tests/unfit-fault opts)))
 
 (defn run-command!
-  "Does what the arguments say; returns the exit code."
+  "Runs the command in the arguments, and returns the exit code."
   [args]
   (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)]
     (cond
@@ -156,7 +158,7 @@
       :else (do (println (usage summary)) 2))))
 
 (defn -main
-  "Never leaves a verdict to chance: what goes wrong in the harness itself is unknown, too."
+  "Runs the command line. A failure of the harness itself exits with 2 (unknown), so that it is not mistaken for a verdict."
   [& args]
   (System/exit (try
                  (run-command! args)

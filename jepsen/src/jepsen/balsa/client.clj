@@ -1,28 +1,28 @@
 (ns jepsen.balsa.client
-  "What a workload's client is: Jepsen's protocol, less what Balsa does not need."
+  "The protocol for workload clients: a subset of Jepsen's Client protocol."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv])
   (:import (clojure.lang ExceptionInfo)
            (java.lang AutoCloseable)))
 
 (defprotocol Client
-  (open! [client test node] "A client that talks to this node.")
-  (invoke! [client test op] "Does what the operation says; returns it as :ok, :fail or :info."))
+  (open! [client test node] "Returns a client that is connected to this node.")
+  (invoke! [client test op] "Performs the operation; returns it with :type :ok, :fail or :info."))
 
 (defn server
-  "A node as a server for jepsen.balsa.kv: its URL, unless the test has a :java client, runs nginx or can :connect to
-  another API."
+  "Returns the server argument for jepsen.balsa.kv: the node's URL, unless the test has a :java client, runs nginx, or has a
+  :connect function for another API."
   [test node]
   (or (:java test) (:nginx-url test) ((:connect test db/url) test node)))
 
 (defn close!
-  "Ends what the client has of its own, if it has anything, such as a program."
+  "Releases the client's resources, such as an application process, if it is AutoCloseable."
   [client]
   (when (instance? AutoCloseable client)
     (.close ^AutoCloseable client)))
 
 (defmacro with-errors
-  "The operation's outcome; where the store gave none, what that proves."
+  "Evaluates the body. If that throws an ex-info with a :type, returns the operation with the exception's :type and :error."
   [op & body]
   `(try
      ~@body
@@ -33,7 +33,7 @@
            (throw failure#))))))
 
 (defn complete!
-  "Invokes the operation and returns its completion with the :calls that it took."
+  "Invokes the operation, and returns its completion with the :calls that it made."
   [client test op]
   (binding [kv/*calls* (atom [])]
     (let [done (with-errors op (invoke! client test op))]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.clock
-  "Wall clocks of single processes, by libfaketime: Debian's package `faketime`. The machine's clock is never touched, and
-  what servers measure time spans with goes on as it is."
+  "Shifts the wall clocks of individual processes with libfaketime (Debian package `faketime`). The system clock and the
+  servers' monotonic clocks are not affected."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.kv :as kv])
@@ -9,7 +9,7 @@
            (java.time.format DateTimeFormatter)))
 
 (defn library
-  "The library's file, or nil where it is not installed."
+  "Returns the path of libfaketime, or nil if it is not installed."
   []
   (some (fn [directory]
           (let [file (io/file directory "faketime" "libfaketimeMT.so.1")]
@@ -18,12 +18,12 @@
         (filter File/.isDirectory (.listFiles (io/file "/usr/lib")))))
 
 (defn- setting
-  "The file from which a node's clock is set, while it runs, too."
+  "Returns the file with a node's clock offset, which can be changed while the server runs."
   [{:keys [dir]} node]
   (io/file dir "data" (str node ".clock")))
 
 (def right
-  "The setting of a clock that is as it should be."
+  "The offset of a correct clock."
   "+0")
 
 (defn turn!
@@ -35,7 +35,7 @@
     (spit file (str offset "\n"))))
 
 (defn command
-  "The command that runs another one with the node's own clock."
+  "Wraps a command so that it runs with the node's adjustable clock."
   [test node command]
   (turn! test node right)
   (concat ["env"
@@ -43,17 +43,18 @@
            (str "FAKETIME_TIMESTAMP_FILE=" (setting test node))
            "FAKETIME_CACHE_DURATION=1"
            "FAKETIME_DONT_FAKE_MONOTONIC=1"
-           "FAKETIME_FORCE_MONOTONIC_FIX=0" ; Else every wait with a time limit ends at once.
+           "FAKETIME_FORCE_MONOTONIC_FIX=0" ; Otherwise, every timed wait returns immediately.
            "NO_FAKE_STAT=1"]
           command))
 
 (defn clean-up!
-  "Deletes what the library leaves behind of a process that was killed."
+  "Deletes the shared memory files that libfaketime leaves behind when a process is killed."
   [pid]
   (run! #(io/delete-file (str "/dev/shm/" % pid) true) ["faketime_shm_" "sem.faketime_sem_"]))
 
 (defn seconds-off
-  "How far a server's clock is from the harness's, by the date of its answers; nil when it gives none soon."
+  "Returns the offset of a server's clock from the harness's in seconds, based on the Date header, or nil without a
+  response."
   [server]
   (try
     (binding [kv/*timeout-ms* 1000]

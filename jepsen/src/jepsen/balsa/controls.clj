@@ -1,6 +1,6 @@
 (ns jepsen.balsa.controls
-  "Servers and clients with planted bugs, which the tests must find, or they prove nothing. Most bugs are those of
-  io.balsa.bugs and of kv-server/faults: patches of the sources, compiled to classes that come before the jar's."
+  "Positive controls: runs with planted bugs in the server or client, which show that the tests can detect bugs. Most bugs
+  come from io.balsa.bugs and kv-server/faults. They are source patches, whose classes precede the jar on the class path."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.core :as core]
@@ -20,12 +20,14 @@
 (def ^:private test-max-s 100)
 
 (def ^:private search-max-s
-  "Faults are random, and the rarest bugs take about a minute to appear. The search ends as soon as the bug is found."
+  "The time limit for detecting one bug. Faults are random, and the rarest bugs take about a minute to appear. The search
+  ends as soon as the bug is found."
   300)
 
 (def ^:private server-controls
-  "Which bug of io.balsa.bugs.BugZoo or io.balsa.tools.faults.PlantedBug each workload must find, against which faults. Where
-  one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
+  "Bugs in the server, mostly from io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug, each with the workload and
+  faults that must detect it. If the server has two safeguards, so that a bug shows only together with another, their names
+  are joined by a plus sign."
   [["a retry is applied again" "idempotency" []]
    ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
    ["the leader counts entries that it is still flushing" "register" [:power-held]]
@@ -34,7 +36,7 @@
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
-   ;; If a checkpoint has the missed writes, the bug halts the other servers instead. Short runs allow several attempts.
+   ;; If a checkpoint includes the missed writes, the bug halts the other servers instead. Short runs allow more attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -56,7 +58,7 @@
    ["a backup does not wait for a checkpoint" "set" [] {:anomalies [:wrong-backups], :time-limit 10}]])
 
 (def ^:private server-patches
-  "The server's bugs that only this suite plants."
+  "Patches for the server bugs that only this suite uses."
   {"a server crashes once"
    [["launch/ServerRunner.java"
      "return awaitEnd() == null"
@@ -73,13 +75,13 @@
    [["server/StoreBackups.java" "return store.requestCheckpoint();" "return Math.min(1, store.requestCheckpoint());"]]})
 
 (def ^:private nginx-control
-  "Needs no patch: the register workload sends PUT requests without idempotency keys, as the Java client of 0.5.0 does. Slow
-  links keep more of them in flight when a server is killed."
+  "The nginx control, which needs no patch: the register workload sends PUT requests without idempotency keys, as the Java
+  client of 0.5.0 does. Slow links keep more of them in flight when a server is killed."
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
 (def controls
-  "Each as [bug workload nemesis options]."
+  "All controls, each as [bug workload nemesis options]."
   (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control])))
 
 (defn- planted
@@ -96,14 +98,14 @@
                  (.patches plant))]))))
 
 (defn patches
-  "Of the bug with this name, or of several."
+  "Returns the patches of the named bug, or of several bugs whose names are joined by a plus sign."
   [bug]
   (mapcat #(or ((planted) %)
                (throw (ex-info (str "there is no planted bug of this name: " %) {})))
           (str/split bug #" \+ ")))
 
 (defn- patch!
-  "Writes the source with the patch into the directory, on top of what other patches did to it; returns the file."
+  "Writes a patched copy of a source file to the directory, keeping earlier patches of that file. Returns the copy's path."
   [directory [file snippet replacement]]
   (let [target (io/file directory file)
         source (slurp (first (filter File/.exists (cons target (map #(io/file % file) sources)))))
@@ -115,7 +117,7 @@
     (str target)))
 
 (defn- compile!
-  "Compiles the classes that have the bug; returns where they are."
+  "Patches and compiles the sources for a bug. Returns the directory of the classes."
   [bug {:keys [jar dir]}]
   (let [classes (io/file dir "classes")
         files (distinct (mapv #(patch! (io/file dir "sources") %) (patches bug)))
@@ -129,14 +131,14 @@
     (str classes)))
 
 (defn- wrong-already?
-  "Whether the history of a run that goes on shows the bug."
+  "Returns whether the history of a run in progress already shows a violation."
   [{:keys [early-checker] :as test} history]
   (if early-checker
     (false? (:valid? (early-checker test history)))
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Whether the checker that the bug must be :found-by has failed, and for one of the :anomalies if any are given."
+  "Returns whether the control's :found-by checker has failed, and has reported one of its :anomalies if any are specified."
   [{:keys [anomalies found-by] :or {found-by :workload}} results]
   (let [result (found-by results)]
     (and (false? (:valid? result))
@@ -144,8 +146,8 @@
              (boolean (some #(some % (vals result)) anomalies))))))
 
 (defn- find!
-  "Runs a test against servers with the bug, until it is found or the time is over; prints how long it took, and returns
-  whether it was found. Where the bug ends a server before the test has begun, as a broken invariant does, it begins again."
+  "Runs tests with the planted bug until it is detected or the time limit expires. Prints the duration, and returns whether
+  the bug was detected. Also retries if the bug halts a server before the workload starts, as a broken invariant does."
   [opts [bug workload nemesis more]]
   (let [start (System/currentTimeMillis)
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]
@@ -165,7 +167,7 @@
           (recur))))))
 
 (defn- runs-here?
-  "Whether this machine can run a control; prints why not."
+  "Returns whether this machine can run a control, and prints the reason if not."
   [opts [bug _ nemesis more]]
   (let [obstacle (obstacles/obstacle (assoc (merge opts more) :nemesis nemesis))]
     (when obstacle
@@ -173,7 +175,8 @@
     (not obstacle)))
 
 (defn run-all!
-  "Looks for each planted bug whose name has one of the texts of --only; whether all were found, and there were any."
+  "Runs each control whose name contains one of the --only strings. Returns true if at least one ran and every bug was
+  detected."
   [{:keys [only] :as opts}]
   (let [chosen (filter (fn [[bug]] (some #(str/includes? bug %) only)) controls)
         found (mapv #(find! opts %) (filter #(runs-here? opts %) chosen))]

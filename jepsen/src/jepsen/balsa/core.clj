@@ -1,5 +1,6 @@
 (ns jepsen.balsa.core
-  "Runs a test: clients and faults beside each other, then peace, the last operations, and the verdict."
+  "Runs a test: runs the clients and faults concurrently, ends all faults, runs the final operations, and checks the
+  history."
   (:require [clojure.java.io :as io]
             [clojure.pprint :as pprint]
             [jepsen.balsa.availability :as availability]
@@ -39,13 +40,13 @@
 (def ^:private patience-at-the-end-ms 30000)
 
 (defn- node-of
-  "The node that a thread's client talks to."
+  "Returns the node that a thread's client connects to."
   [{:keys [nodes]} thread]
   (nth nodes (mod thread (count nodes))))
 
 (defn- invoke!
-  "Records the operation, does it and records how it ended. Returns the process that goes on: as in Jepsen, one that does not
-  know what became of its operation is never heard of again."
+  "Performs an operation, and records its invocation and completion. Returns the process ID for the next operation: as in
+  Jepsen, an ID is retired after an unknown outcome."
   [{:keys [history threads] :as test} client process op]
   (let [op (history/record! history (assoc op :type :invoke :process process))
         done (history/record! history (client/complete! client test op))]
@@ -56,7 +57,7 @@
       process)))
 
 (defn- work!
-  "One thread's operations from the generator, at its part of the rate, until the time is over."
+  "Runs one thread's operations from the generator, at its share of the rate, until the run ends."
   [{:keys [generator concurrency rate seed] :as test} client thread running?]
   (random/with-seed (+ seed thread)
     (let [pause-max-ms (/ (* 2000 concurrency) rate)]
@@ -67,7 +68,7 @@
           process)))))
 
 (defn- probe!
-  "Writes to one server, again and again, until the time is over."
+  "Sends probe writes to one server until the run ends."
   [{:keys [nodes concurrency] :as test} i running?]
   (let [client (client/open! (availability/->Prober nil) test (nodes i))]
     (loop [process (+ concurrency i), n 0]
@@ -76,8 +77,8 @@
         (recur (invoke! test client process {:f :probe, :value n}) (inc n))))))
 
 (defn- probe-steadily!
-  "Sends patient probes to the servers in turn, at a fixed rate. Clients that wait for their responses would relieve a slow
-  server, and so hide that it collapses under a steady load."
+  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate. Clients that wait for their responses
+  would reduce the load on a slow server, and so hide that it collapses under a steady load."
   [{:keys [faults nodes threads] :as test} running?]
   (let [clients (mapv #(client/open! (availability/->Prober nil) test %) nodes)
         interval-ms (if (some flushes/faults (keys faults)) 40 500)]
@@ -90,13 +91,13 @@
         (run! deref pending)))))
 
 (defn- finish!
-  "One thread's part of the last operations. Nothing is broken any more, so each may take its time."
+  "Runs one thread's share of the final operations. All faults have ended, so these use a long timeout."
   [{:keys [concurrency] :as test} ops client thread process]
   (binding [kv/*timeout-ms* patience-at-the-end-ms]
     (reduce #(invoke! test client %1 (assoc %2 :final? true)) process (take-nth concurrency (drop thread (force ops))))))
 
 (defn- shows-enough?
-  "Whether there is enough in the history for a verdict."
+  "Returns whether the history has enough evidence for a conclusive verdict."
   [{:keys [count-batches? enough] :as test} history]
   (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults
                                                      :crashes crashes/checker, :evidence evidence/checker
@@ -106,8 +107,8 @@
                            test history))))
 
 (defn- running
-  "A function that says whether the run goes on: until its time is over, and longer if it has shown too little by then, as on
-  a busy machine. It ends early when (over? history) holds, if the test has such a function."
+  "Returns a function that reports whether the run continues. It lasts for its time limit, and longer if it is still
+  inconclusive, as on a busy machine. It ends early if the test has an :over? function and (over? history) is true."
   [{:keys [time-limit more-time history over?] :or {more-time evidence/more-time-max-s, over? (constantly false)} :as test}]
   (let [start (System/currentTimeMillis)
         passed? #(< (+ start (* 1000 %)) (System/currentTimeMillis))
@@ -123,19 +124,19 @@
     #(not @ended)))
 
 (defn- make-peace!
-  "Ends every fault and waits until each server answers."
+  "Ends all partitions and pauses, starts stopped servers, and waits until every server responds."
   [test]
   (run! #(nemesis/invoke! test {:f %}) [:stop-partition :resume :start])
   (db/await-leader test)
   (db/await-service test))
 
 (defn- in-threads
-  "Calls f with each element in a thread of its own; their results."
+  "Calls f on each element in a separate thread, and returns the results."
   [f coll]
   (mapv deref (mapv #(future (f %)) coll)))
 
 (defn- break-and-load!
-  "Breaks things while the clients work; returns the process that each thread ended with."
+  "Runs the clients, probes and faults concurrently. Returns each client thread's last process ID."
   [{:keys [faults seed nodes] :as test} clients]
   (let [running? (running test)
         observing (observer/start! test running?)
@@ -149,8 +150,8 @@
     processes))
 
 (defn- run-all!
-  "Everything that the history will have. Returns why it ended early, or nil. The last operations are the :final-generator,
-  or several :final-phases, each of which begins when all threads have finished the one before."
+  "Runs all phases of the test. Returns why it ended early, or nil. The final operations come from :final-generator, or from
+  several :final-phases, each of which starts when all threads have finished the previous one."
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)
@@ -170,7 +171,7 @@
       (ex-message failure))))
 
 (defn- with-clients
-  "What (f clients) returns; each thread has a client until then."
+  "Opens a client for each thread, returns (f clients), and closes the clients."
   [{:keys [client concurrency] :as test} f]
   (let [clients (in-threads #(client/open! client test (node-of test %)) (range concurrency))]
     (try
@@ -178,7 +179,7 @@
       (finally (run! client/close! clients)))))
 
 (defn analyze
-  "The verdict on a history, with all that its checkers say."
+  "Runs all checkers on a history. Returns their results and the overall verdict."
   [{:keys [checker count-batches?] :as test} history]
   ((checker/compose (cond-> {:workload checker
                              :crashes crashes/checker
@@ -199,7 +200,7 @@
     (pprint/pprint value out)))
 
 (defn run-test!
-  "Runs the test in its :dir, which keeps history.edn, results.edn and the servers' logs. Returns the results."
+  "Runs the test in its :dir, which receives history.edn, results.edn and the servers' logs. Returns the results."
   [{:keys [dir net nodes faults] :as test}]
   (io/make-parents (io/file dir "history.edn"))
   (reset! kv/authorization (some->> (:operator-token test) (str "Bearer ")))
@@ -227,7 +228,7 @@
             test (assoc test :cut-short cut-short)]
         (progress/log! test "check the history")
         (history/write! (io/file dir "history.edn") history)
-        (when (seq (history/client-ops history)) ; A server may have ended before anybody asked anything.
+        (when (seq (history/client-ops history)) ; A server may have exited before the first operation.
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.crashes
-  "Fails a run in which a server exited without the nemesis, or logged an error or a stack trace. Balsa halts on a broken
-  invariant, and clients cannot distinguish that from a kill."
+  "Fails a run in which a server exited without an injected fault, or logged an error or a stack trace. Balsa halts on a
+  broken invariant, and clients cannot distinguish that from a kill."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.testkit FailureMonitor)))
 
@@ -15,13 +15,13 @@
       (history/record! history {:process :observer, :type :info, :f :server-failure, :node node, :value failure}))))
 
 (defn monitor!
-  "Monitors a node's server in place of its previous one, if it had any."
+  "Starts monitoring a node's server process, replacing any previous monitor of that node."
   [{:keys [db] :as test} node server]
   (record! test)
   (swap! (:monitors db) assoc node (FailureMonitor. server)))
 
 (defn expect-corruption!
-  "From now on, lets this set of nodes, and no others, report corrupt stores."
+  "From now on, allows only this set of nodes to report corrupt stores."
   [{:keys [db] :as test} nodes]
   (record! test)
   (reset! (:corrupt db) nodes))
@@ -49,6 +49,6 @@
     {:valid? true}))
 
 (defn checker
-  "Invalid if a server has failed."
+  "Returns invalid if any server has crashed or logged an error."
   [_test history]
   (verdict (failures history)))

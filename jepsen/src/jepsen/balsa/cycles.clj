@@ -1,16 +1,16 @@
 (ns jepsen.balsa.cycles
-  "Whether operations can be put in an order that keeps to given edges, and to the clock: one that ended before another began
-  came first. An edge is [before kind after], with the kinds of Adya and Elle:
+  "Finds cycles in a dependency graph of operations. Edges are [before kind after], with the kinds of Adya and Elle:
 
-    :ww  the second one wrote what came behind the first one's version
-    :wr  the second one read what the first one wrote
-    :rw  the second one wrote what the first one did not see yet
-    :realtime, which is added here
+    :ww        the second operation wrote a later version than the first
+    :wr        the second operation read what the first wrote
+    :rw        the second operation wrote a version that the first did not yet see
+    :realtime  the first operation ended before the second began; this namespace adds these edges
 
-  Where there is no such order, edges go round in a circle, and its name says how bad it is.")
+  A cycle means that no serial order explains the history. The kinds of its edges determine the anomaly.")
 
 (def ^:private circles
-  "By name, the worst first: an edge that the circle must have, and the kinds of all others. G-single has one :rw edge."
+  "The cycle anomalies, most severe first, each as [name required-edge-kind other-allowed-kinds]. G-single has exactly one
+  :rw edge."
   (let [plain [["G0" :ww #{:ww}]
                ["G1c" :wr #{:ww :wr}]
                ["G-single" :rw #{:ww :wr}]
@@ -19,12 +19,14 @@
                     [(str circle "-realtime") edge (conj others :realtime)]))))
 
 (def ^:private tries-max
-  "Edges from which a way back is looked for. Of a history with more circles, the shortest one may be another."
+  "The maximum number of edges from which to search for a cycle. If there are more, the cycle found may not be the
+  shortest."
   1000)
 
 (defn- clock-edges
-  "The clock as few edges. Each completion is a moment, which leads to the next one; an operation leads to the moment at
-  which it ended, and the last moment before it began leads to it. One that nobody knows the end of leads nowhere."
+  "Encodes real-time order with a linear number of edges. Each completion is a :moment node with an edge to the next one. An
+  operation has an edge to its own completion, and one from the last completion before its invocation. An operation with an
+  unknown outcome has no outgoing edge."
   [ops]
   (let [ended (sort (map :index (remove #(= :info (:type %)) ops)))
         moments (into (sorted-set) ended)]
@@ -38,12 +40,12 @@
        [[:moment before] :realtime (:index op)]))))
 
 (defn- successors
-  "By node, where its edges lead."
+  "Returns a map from each node to its successors."
   [edges]
   (update-vals (group-by first edges) #(mapv peek %)))
 
 (defn- left-in-order
-  "All nodes in the order in which a search in depth leaves them."
+  "Returns all nodes in depth-first postorder."
   [graph]
   (loop [stack (into () (map #(vector :enter %)) (keys graph)), seen (transient #{}), left (transient [])]
     (if-let [[step node] (peek stack)]
@@ -56,7 +58,7 @@
       (persistent! left))))
 
 (defn- in-circles
-  "The edges that are part of a circle: both ends can be reached from each other (Kosaraju's algorithm)."
+  "Returns the edges that lie on a cycle, that is, within a strongly connected component (Kosaraju's algorithm)."
   [edges]
   (let [backwards (successors (map (fn [[from kind to]] [to kind from]) edges))
         group (reduce (fn [group root]
@@ -71,7 +73,7 @@
     (filterv (fn [[from _ to]] (= (group from) (group to))) edges)))
 
 (defn- way
-  "The shortest way from an operation to another one, as [kind node] steps, or nil. Moments on the way count for nothing."
+  "Returns the shortest path between two operations as [kind node] steps, or nil. :moment nodes do not add to its length."
   [graph from to]
   (loop [near (list [from []]), far [], seen #{}]
     (if-let [[node path] (peek near)]
@@ -86,7 +88,8 @@
         (recur (into () far) [] seen)))))
 
 (defn- shortest-circle
-  "The shortest of the circles that begin with an edge of one kind and go on with others, as [node kind] pairs, or nil."
+  "Returns the shortest cycle that starts with an edge of first-kind and continues with edges of the kinds in `others`, as
+  [node kind] pairs, or nil."
   [edges first-kind others]
   (let [edges (in-circles (filter (fn [[_ kind]] (or (= first-kind kind) (others kind))) edges))
         graph (group-by first (filter (comp others second) edges))]
@@ -104,8 +107,8 @@
                  nil))))
 
 (defn find-cycle
-  "The worst circle: its name as :anomaly, and its operations as :cycle, each with the kind of the edge that leads to :then,
-  the next one. Nil when there is none. Edges lead from operation to operation."
+  "Returns the most severe cycle, or nil. :anomaly is its name and :cycle its operations, each with the kind of its edge to
+  the next one as :then. The given edges connect operations."
   [ops edges]
   (let [by-index (into {} (map (juxt :index identity)) ops)
         edges (in-circles (concat (clock-edges ops)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.db
-  "The cluster under test: servers from the executable jar, as processes of their own. A test of another system
-  replaces :launch, :status and :probe-server."
+  "Manages the cluster under test, whose servers are separate processes started from the executable jar. A test of another
+  system overrides :launch, :status and :probe-server."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -21,9 +21,9 @@
 (def ^:private patience-ms 180000)
 
 (defn cluster
-  "The servers of a test: the :net that they are on and, behind atoms, their :processes, which of them are :down since
-  somebody killed them, which are :away, removed or without their disk, which have :corrupt files, and what the nemesis has
-  :counted and :confirmed. There is :room for two faults at a time."
+  "Returns the state of a cluster: its :net, and atoms for its :processes, the nodes that are :down (stopped on purpose),
+  :away (for example removed or wiped) or :corrupt, and the nemesis's counters (:counted) and :confirmed faults. The :room
+  semaphore allows two faults at a time."
   [{:keys [nodes] :as test} net]
   (let [server (:launch test launch/initial)]
     {:net net
@@ -39,42 +39,42 @@
      :processes (atom (into {} (map (fn [node] [node (server test net node)])) nodes))}))
 
 (defn process
-  "The server of a node."
+  "Returns the node's server process."
   ^ServerProcess [test node]
   (@(get-in test [:db :processes]) node))
 
 (defn alive?
-  "Whether the node's process runs, be it stopped."
+  "Returns whether the node's process is alive, even if it is paused."
   [test node]
   (.isAlive (process test node)))
 
 (defn url
-  "Where clients reach a node. Of a cluster that is not ours the test says it in :urls."
+  "Returns the node's client URL. For an externally managed cluster, it comes from the test's :urls."
   [{:keys [urls] :as test} node]
   (if urls
     (urls node)
     (net/url (get-in test [:db :net]) node)))
 
 (defn client-url
-  "Where the Java client reaches a node: at its relay if responses can be lost, and otherwise directly."
+  "Returns the node's URL for the Java client: that of its relay if the test drops responses, and otherwise its own."
   [{:keys [relays] :as test} node]
   (get-in relays [node :url] (url test node)))
 
 (defn away
-  "Returns the set of nodes that only the fault which stopped them may start."
+  "Returns the set of nodes that may be restarted only by the fault that stopped them."
   [test]
   (set (keep first (vals @(get-in test [:db :away])))))
 
 (defn command-beside
-  "The command that runs another one on the machine of a node: cut off with it, where machines can be. Of a cluster that is
-  not ours, here."
+  "Wraps a command so that it runs in the node's network namespace, if it has one, and is partitioned along with the node.
+  For an externally managed cluster, returns the command unchanged."
   [{:keys [urls] :as test} node command]
   (if urls
     command
     (net/command (get-in test [:db :net]) node command)))
 
 (defn probe-server
-  "A node as a server for the harness's own reads and writes."
+  "Returns the jepsen.balsa.kv server argument for the harness's own reads and writes at a node."
   [test node]
   ((:probe-server test identity) (url test node)))
 
@@ -84,7 +84,7 @@
   (:body (kv/exchange! "GET" (str url "/v1/status") {})))
 
 (defn status
-  "What a node says of itself, or nil when it does not answer soon."
+  "Returns the node's status, or nil if it does not respond quickly."
   [test node]
   (try
     (binding [kv/*timeout-ms* 400]
@@ -101,24 +101,24 @@
        last))
 
 (defn leader
-  "Returns the node that leads, or nil."
+  "Returns the leader's node name, or nil."
   [test]
   (:node (leader-status test)))
 
 (defn- ended-by-themselves
-  "The nodes whose processes have ended though nobody killed them."
+  "Returns the nodes whose processes have exited unexpectedly."
   [test]
   (let [down (get-in test [:db :down])]
     ;; Another fault may start or kill the node between two of these checks.
     (remove #(or (@down %) (alive? test %) (@down %)) (:nodes test))))
 
 (defn- last-words
-  "The last line that a node's server has logged, but for those of a stack trace."
+  "Returns the last line of a node's log, ignoring stack frames."
   [{:keys [dir]} node]
   (last (remove #(str/starts-with? % "\t") (str/split-lines (slurp (io/file dir (str node ".log")))))))
 
 (defn await!
-  "Waits until (f) has a result, and returns it; throws when it has none for a long time, or a server has ended by itself."
+  "Polls (f) until it returns a truthy value, and returns that. Throws on timeout, or if a server has exited unexpectedly."
   [test what f]
   (let [end (+ (System/currentTimeMillis) patience-ms)]
     (loop []
@@ -143,12 +143,12 @@
   (some #(or (leader test) (Thread/sleep (long %))) (repeat 20 100)))
 
 (defn status-soon
-  "Waits until a node that was just started says something of itself; nil when that takes too long."
+  "Waits for the status of a node that was just started, and returns it, or nil on timeout."
   [test node]
   (some #(or (status test node) (Thread/sleep (long %))) (repeat 200 100)))
 
 (defn await-service
-  "Waits until every node answers reads."
+  "Waits until every node serves reads."
   [test]
   (doseq [node (:nodes test)]
     (await! test (str node " answers")
@@ -157,7 +157,7 @@
                (catch ExceptionInfo _ nil)))))
 
 (defn- ask!
-  "Asks the cluster, by way of each node until one answers with success; that body, or nil."
+  "Sends the request to each running node until one succeeds. Returns that response's body, or nil."
   [test method path body]
   (some (fn [node]
           (try
@@ -185,19 +185,19 @@
     (ask! test "POST" "/v1/cluster/members" (json/write-str {:id node, :raftAddress raft}))))
 
 (defn transfer-leadership!
-  "Has the leader hand over; who leads then, or nil when nothing came of it."
+  "Requests a leadership transfer. Returns the new leader, or nil if the request failed."
   [test]
   (:leader (ask! test "POST" "/v1/cluster/leader" "{}")))
 
 (defn start!
-  "Starts the node's process, unless it runs."
+  "Starts the node's process, unless it is already running."
   [test node]
   (when-not (alive? test node)
     (.start (process test node))
     (swap! (get-in test [:db :down]) disj node)))
 
 (defn kill!
-  "SIGKILL; returns when the process is gone."
+  "Sends SIGKILL, and waits until the process has exited."
   [test node]
   (when (alive? test node)
     (swap! (get-in test [:db :down]) conj node)
@@ -205,7 +205,7 @@
     (clock/clean-up! (.pid (process test node)))))
 
 (defn delete!
-  "Deletes a directory with all that is in it, if it is there: a server may end before it makes it."
+  "Deletes a directory recursively, if it exists: a server may exit before creating it."
   [^File directory]
   (when (.exists directory)
     (run! io/delete-file (reverse (file-seq directory)))))
@@ -217,7 +217,7 @@
     (shell/sh "sync" "-f" (.getParent (disk/data (disks node))))))
 
 (defn join!
-  "Starts the node on an empty disk as a server that waits to be taken into the cluster."
+  "Starts the node with an empty data directory and --join, so that it waits to be added to the cluster."
   [test node]
   (let [joining (launch/server test (get-in test [:db :net]) node ["--join"])]
     (crashes/monitor! test node joining)
@@ -225,7 +225,7 @@
     (start! test node)))
 
 (defn terminate!
-  "SIGTERM, which a stopped process would not get; returns the exit code when it is gone."
+  "Resumes the process, because a paused one cannot handle SIGTERM, and then terminates it. Returns the exit code."
   [test node]
   (swap! (get-in test [:db :down]) conj node)
   (signals/resume! (process test node))
@@ -233,7 +233,7 @@
   (.terminate (process test node)))
 
 (defn teardown!
-  "Kills every process of the cluster, takes down its network and gives back its disks."
+  "Kills all server processes, and releases the cluster's network and disks."
   [test]
   (let [running (filter #(alive? test %) (:nodes test))]
     (run! #(.killAsync (process test %)) running)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.disk
-  "Disks whose power can fail: each node has a file system in a file, which loses all that was not flushed. They are those of
-  kv-server/faults, and need root and a loop device for each node."
+  "Disks with simulated power failures: each node has a file-backed file system that loses all unflushed data. They come
+  from kv-server/faults, and require root and one loop device per node."
   (:require [clojure.java.io :as io])
   (:import (io.balsa.tools.faults LoopDisk)
            (java.io File IOException)))
@@ -10,12 +10,12 @@
   #{:power :power-held})
 
 (defn close!
-  "Leaves nothing behind but the files."
+  "Unmounts and detaches the disks. Only their files remain."
   [disks]
   (run! LoopDisk/.close (vals disks)))
 
 (defn open
-  "By node, its disk; mounted below the directory. All of them or none."
+  "Creates and mounts a disk for each node below the directory, and returns them by node. If one fails, closes the others."
   [^File directory nodes]
   (.mkdirs directory)
   (reduce (fn [disks node]
@@ -27,12 +27,12 @@
           {} nodes))
 
 (defn data
-  "Where the disk's server may keep its data."
+  "Returns the server's data directory on the disk."
   ^File [^LoopDisk disk]
   (.toFile (.data disk)))
 
 (defn- dark?
-  "Whether nothing can be written to the disk."
+  "Returns whether writes to the disk fail."
   [disk]
   (try
     (io/delete-file (File/createTempFile "power" "" (.getParentFile (data disk))))
@@ -40,12 +40,13 @@
     (catch IOException _ true)))
 
 (defn cut-power!
-  "The power of these disks fails at once. Their servers must be killed next. Returns the nodes of which it is shown."
+  "Cuts the power of these disks simultaneously. The caller must then kill their servers. Returns the nodes whose disks are
+  confirmed to have failed."
   [disks]
   (LoopDisk/cutPower (vec (vals disks)))
   (mapv key (filter (comp dark? val) disks)))
 
 (defn restore-power!
-  "The disks are there again, with what had been flushed. Their servers may not run."
+  "Remounts the disks, which retain only the flushed data. Their servers must not be running."
   [disks]
   (run! LoopDisk/.restorePower (vals disks)))

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.evidence
-  "Decides whether a history shows enough to be called valid: its faults must have deposed a leader, and clients must have
-  been served afterwards. Further records never make a conclusive history inconclusive, so a run can stop once it is."
+  "Decides whether a history has enough evidence to be called valid: its faults must have deposed a leader, and clients must
+  have been served afterwards. Further records never make a conclusive history inconclusive, so a run can stop as soon as it
+  is conclusive."
   (:require [jepsen.balsa.history :as history]))
 
 (def more-time-max-s
@@ -10,7 +11,7 @@
 (def ^:private successes-min 10)
 
 (defn- expects-leader-change?
-  "Returns whether one of the test's faults can depose a leader. Some need a majority without the leader."
+  "Returns whether one of the test's faults can depose a leader. Some can only if the other servers form a majority."
   [{:keys [faults nodes]}]
   (some (cond-> #{:kill :kill-all :quorum :restart :transfer :power :power-held :lag}
           (< 2 (count nodes)) (conj :pause :stale-leader :partition :hung-disk))
@@ -26,7 +27,7 @@
          (filter #(< start (:index %))))))
 
 (defn- lacking-service
-  "Returns what the successful operations fail to show about the time after this index, or nil."
+  "Returns why the successful operations after this history index are insufficient evidence, or nil."
   [successes index]
   (let [before (filter #(< (:index %) index) successes)
         after (filter #(< index (:index (:invoked %))) successes)

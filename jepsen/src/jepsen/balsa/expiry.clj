@@ -1,7 +1,7 @@
 (ns jepsen.balsa.expiry
-  "Keys that end by themselves. Each belongs to one client, which renews its lease for a while and looks whether the key is
-  still there, then falls silent. No key is gone before its ttl has passed since a renewal was sent that was answered, and
-  none stays for ever."
+  "The lease expiry workload. Each key has a TTL and belongs to one client, which renews its lease and reads the key for a
+  while, and then stops. No key may expire earlier than one TTL after its last acknowledged renewal was sent, and every key
+  must expire eventually."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -13,11 +13,11 @@
 (def ^:private default-ttl-ms 1500)
 (def ^:private renewals-max 8)
 (def ^:private lag-ms
-  "How much longer than the ttl the last check waits, because the leader may be behind."
+  "How much longer than the TTL the final check waits, because the leader may expire leases late."
   3000)
 
 (def ^:private drift-part
-  "By which clocks may be wrong."
+  "The tolerated clock drift, as a fraction of the TTL."
   1/10)
 
 (defn- native-leases
@@ -28,8 +28,8 @@
      :keep-alive! (fn [lease] (kv/request! url "POST" (str "/v1/leases/" lease "/keepalive") {}))}))
 
 (defn- renew!
-  "Renews the lease and looks at the key: when that was sent which was answered last, and, where the key is gone, when that
-  was seen."
+  "Renews the lease and reads the key. Returns :kept, the time at which the last acknowledged renewal was sent, and :gone,
+  the time at which the key was found missing, if it was."
   [server {:keys [keep-alive!]} key lease kept]
   (let [sent (history/now)
         renewed (client/with-errors {} (keep-alive! lease) {:type :ok})
@@ -38,7 +38,7 @@
     {:kept kept, :gone (when (and (= :ok (:type seen)) (nil? (:found seen))) (history/now))}))
 
 (defn- live!
-  "Writes a key with a ttl and keeps it alive for a while."
+  "Writes a key with a TTL, and renews its lease a random number of times."
   [server leases ttl-ms {n :value, :as op}]
   (let [key (str prefix n)
         sent (history/now)
@@ -61,7 +61,7 @@
                 (assoc op :type :ok :value (vec (keys (kv/scan server prefix))))))))
 
 (defn check-lives
-  "Holds what was seen of each key to when it was renewed."
+  "Checks that no key expired too soon after its last renewal, and that no key remains at the end."
   [{:keys [ttl-ms] :or {ttl-ms default-ttl-ms}} history]
   (let [{lives :live, looks :left} (group-by :f (filter #(= :ok (:type %)) (history/completions history)))
         least (* ttl-ms 1000000 (- 1 drift-part))
@@ -74,7 +74,8 @@
       (seq left) (assoc :never-ended (vec (take 3 left))))))
 
 (defn workload
-  "At the end, when all have been silent for long enough, each client asks what is left."
+  "Returns the workload. In the final phase, each client waits until all leases must have expired, and lists the remaining
+  keys."
   [{:keys [concurrency]}]
   (let [n (atom 0)]
     {:client (->ExpiryClient nil nil)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. A run uses it only if it is needed?, because
-  that takes a C compiler."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. That requires a C compiler, so only runs for which
+  `needed?` is true use it."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)
@@ -13,12 +13,13 @@
   #{:slow-disk :hung-disk})
 
 (defn needed?
-  "Returns whether a test with these options and names of faults changes any flush."
+  "Returns whether a test with these options and fault names delays or blocks any flush."
   [{:keys [flush-delay flush-stalls]} fault-names]
   (or flush-delay flush-stalls (some #(or (faults %) (= :power-held %)) fault-names)))
 
 (def ^:private stall
-  "Long enough for the followers to overtake their leader, but too short for it to fall silent."
+  "The duration of a flush stall: long enough for the followers to get ahead of the leader's disk, but too short for the
+  leader to become unresponsive."
   (Duration/ofMillis 200))
 
 (defn unavailable
@@ -32,7 +33,7 @@
   (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
 
 (defn reset-delay!
-  "Sets a node's disk to its speed without faults."
+  "Resets a node's flush delay to the run's baseline."
   [{:keys [flush-delay flush-stalls] :as test} node]
   (.delay (disk test node) (Duration/ofMillis (or flush-delay 0)) stall (int (or flush-stalls 0))))
 

@@ -1,10 +1,10 @@
 (ns jepsen.balsa.history
-  "What happened, in the order in which it happened: a vector of operations as Jepsen has them,
+  "Records and reads histories. A history is a vector of operations in Jepsen's format, in chronological order:
 
     {:index 7, :time 1203400000, :process 2, :type :invoke, :f :read, :value [\"r3\" nil]}
 
-  with :type :invoke, then :ok (it took place), :fail (it did not, and will not) or :info (nobody knows). A completion also
-  has :calls, the requests that it took; see jepsen.balsa.kv."
+  Each :invoke is followed by a completion of :type :ok (took effect), :fail (did not and never will) or :info (unknown
+  outcome). A completion also has :calls, the requests that it made; see jepsen.balsa.kv."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io])
   (:import (java.io PushbackReader)))
@@ -17,12 +17,12 @@
   (- (System/nanoTime) (long origin)))
 
 (defn recorder
-  "An empty history that many threads may record to."
+  "Returns an empty history to which multiple threads can append."
   []
   (atom []))
 
 (defn record!
-  "Appends the operation with its :index and :time, and returns it so."
+  "Adds an :index and a :time to the operation, appends it to the history, and returns it."
   [recorder op]
   (locking recorder
     (let [op (assoc op :index (count @recorder) :time (now))]
@@ -30,7 +30,7 @@
       op)))
 
 (defn client-ops
-  "The history without what the nemesis and the observer did."
+  "Returns the history without the records of the nemesis and the observer."
   [history]
   (remove (comp #{:nemesis :observer} :process) history))
 
@@ -40,12 +40,13 @@
   (filter #(= :observer (:process %)) history))
 
 (defn nemesis-ops
-  "What the nemesis did."
+  "Returns the records of the nemesis."
   [history]
   (filter #(= :nemesis (:process %)) history))
 
 (defn completions
-  "What became of the clients' operations, each with :invoked, its invocation. One that never ended comes as :info."
+  "Returns the completions of all client operations, each with its invocation as :invoked. Operations that never completed
+  are included as :info."
   [history]
   (loop [ops (client-ops history), open {}, done (transient [])]
     (if-let [op (first ops)]
@@ -57,25 +58,25 @@
             (sort-by :index (vals open))))))
 
 (defn complete-until
-  "The time until which every operation that had begun has ended by now."
+  "Returns the start time of the earliest pending operation, or the time of the last record if none is pending."
   [history]
   (transduce (comp (filter #(= :never-ended (:error %))) (map (comp :time :invoked)))
              min (:time (peek history) 0) (completions history)))
 
 (defn calls
-  "Every request of the history to the store."
+  "Returns all calls (requests to the store) in the history."
   [history]
   (mapcat :calls history))
 
 (defn write!
-  "Writes the history as EDN, one operation a line."
+  "Writes the history as EDN, one operation per line."
   [file history]
   (with-open [out (io/writer file)]
     (binding [*out* out, *print-length* nil, *print-level* nil, *print-namespace-maps* false]
       (run! prn history))))
 
 (defn read!
-  "The history that write! has written."
+  "Reads a history from a file that write! created."
   [file]
   (with-open [in (PushbackReader. (io/reader file))]
     (into [] (take-while #(not= ::end %)) (repeatedly #(edn/read {:eof ::end} in)))))

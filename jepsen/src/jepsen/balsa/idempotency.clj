@@ -1,6 +1,6 @@
 (ns jepsen.balsa.idempotency
-  "Writes whose answers get lost, and which are repeated at another server under one Idempotency-Key. Each takes effect once,
-  and every repetition is told the same."
+  "The idempotency workload: sends each write to several servers with the same Idempotency-Key, as if its responses had been
+  lost. Each write must take effect once, and every retry must get the same response."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -14,11 +14,11 @@
 (def ^:private keys-max 10)
 
 (def ^:private repetitions-min
-  "With fewer writes that were answered twice, a run has shown nothing."
+  "A run is inconclusive if fewer writes than this were acknowledged at least twice."
   10)
 
 (defn- attempts!
-  "Sends one write to each of these servers in turn, whatever became of it before; the calls."
+  "Sends the same write to each server in turn, regardless of earlier outcomes. Returns the calls."
   [servers k v]
   (let [id (str (UUID/randomUUID))]
     (binding [kv/*calls* (atom [])]
@@ -29,7 +29,7 @@
       @kv/*calls*)))
 
 (defn- as-one
-  "What many attempts at one write prove together. It took place if one says so; it did not if all do."
+  "Merges the attempts of one write into a single call: :ok if any succeeded, :fail if all failed, and otherwise :info."
   [attempts]
   (let [by-type (group-by :type attempts)
         known (first (mapcat #(by-type %) [:ok :info :fail]))]
@@ -51,7 +51,7 @@
                  error (assoc :error error))))))
 
 (defn check-answers
-  "Holds the answers to one write to each other."
+  "Checks that all successful responses to the same write are equal."
   [_test history]
   (let [answers (for [{:keys [answers] :as op} (history/completions history)
                       :let [known (filter #(= :ok (:type %)) answers)]
@@ -65,7 +65,7 @@
       (seq differing) (assoc :told-differently (dissoc (ffirst differing) :invoked :calls)))))
 
 (defn- generator
-  "Writes of values that nobody else writes, and reads."
+  "Returns a generator of reads, and of writes with unique values."
   []
   (let [values (atom 0)]
     (fn [_test _ctx]
@@ -75,7 +75,7 @@
           {:f :write, :value [k (swap! values inc)]})))))
 
 (defn workload
-  "A write that took effect twice shows in the version of its key."
+  "Returns the workload. A write that is applied twice is detected by the version of its key."
   [_opts]
   {:client (->IdempotencyClient nil)
    :generator (generator)

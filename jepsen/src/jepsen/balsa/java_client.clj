@@ -24,7 +24,7 @@
     (base/options)))
 
 (defn- item
-  "Returns a key as the HTTP API describes it."
+  "Converts a KeyValue to the form of the HTTP API."
   [^KeyValue found]
   {:key (.text (.key found)), :value (.valueText found), :modRevision (.modRevision found)})
 
@@ -85,7 +85,7 @@
                                 (if (.succeeded result) then else)))}))
 
 (defn call!
-  "Makes a call of jepsen.balsa.kv."
+  "Performs a jepsen.balsa.kv call with the Java client."
   [balsa call]
   (let [make! (case (:f call) :get read!, :put write!, :append append!, :page list!, :txn commit!)]
     (base/outcome #(assoc (make! balsa call) :type :ok))))
@@ -100,7 +100,7 @@
                            :without-sessions (:without-sessions test)})}))
 
 (defn- join!
-  "Returns a client that has room for another thread, or else a new one. Its :threads are counted."
+  "Assigns the thread to a pooled client with fewer than `sharing` threads, or else to a new one. Returns that client."
   [pool sharing test]
   (locking pool
     (let [shared (or (some #(when (< 0 @(:threads %) sharing) %) @pool)
@@ -109,7 +109,7 @@
       shared)))
 
 (defn- await-beat
-  "Waits for the next moment at which all threads start their operations. Otherwise their calls would rarely meet."
+  "Waits for the next tick, at which all threads start their operations. Otherwise, their calls would rarely be batched."
   [{:keys [concurrency rate]}]
   (let [beat-ms (max 1 (quot (* 500 concurrency) rate))]
     (Thread/sleep (long (- beat-ms (mod (quot (history/now) 1000000) beat-ms))))))
@@ -133,8 +133,8 @@
         (some-> (:balancer shared) balancer/close!)))))
 
 (defn check-batches
-  "Counts the batches that the servers reported. Unknown if they were too few, although enough threads shared a client for
-  gets or puts. The client batches no other calls."
+  "Counts the batches that the servers reported. Returns :unknown if there were too few although enough threads shared a
+  client for gets or puts. The client batches no other calls."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
         batches (reduce + (map (comp :value peek) (vals by-process)))

@@ -9,7 +9,7 @@
   ["-XX:-UseG1GC" "-XX:-UseParallelGC" "-XX:-UseShenandoahGC" "-XX:-UseZGC" "-XX:+UseSerialGC"])
 
 (def ^:private flags
-  "What runs `balsa`: small, since several share the machine."
+  "The JVM flags of a server. They keep its footprint small, because several servers share the machine."
   ["-Xmx256m" "-XX:TieredStopAtLevel=1"
    "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
 
@@ -19,7 +19,7 @@
     [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
 
 (defn command
-  "Java with the server's classes; those in :classes, when there are any, come before the jar's."
+  "Returns the command that starts a server's JVM. The :classes directory, if given, precedes the jar on the class path."
   [{:keys [jar classes]}]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
           serial-collector

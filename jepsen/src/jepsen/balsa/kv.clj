@@ -1,11 +1,12 @@
 (ns jepsen.balsa.kv
-  "Balsa's HTTP API. Each request becomes a call, a map that says what was asked and what that proves:
+  "A client for Balsa's HTTP API. Each request is recorded as a call, a map with the request and its outcome:
 
     {:f :put, :key \"r3\", :value \"4\", :if-match 17, :start 1203400000, :end 1207100000,
      :type :ok, :revision 19, :version 3, :create-revision 2, :mod-revision 19}
 
-  :type is :ok with an answer (with :conflict true when a condition did not hold), :fail when nothing happened and nothing
-  will, :info when nobody knows. Calls are judged by jepsen.balsa.linearizable, whatever the workload made of them.
+  :type is :ok for a definite result (with :conflict true if a condition failed), :fail if the call had and will have no
+  effect, and :info if the outcome is unknown. jepsen.balsa.linearizable checks calls regardless of how the workload used
+  them.
 
   A server is a base URL or, for another API, a function that makes a call and returns its result."
   (:refer-clojure :exclude [get])
@@ -20,11 +21,11 @@
            (java.util.function BiPredicate)))
 
 (def ^:dynamic *calls*
-  "An atom with the calls of the operation under way; nil where nobody wants them."
+  "An atom that collects the calls of the current operation, or nil if they are not recorded."
   nil)
 
 (def ^:dynamic *timeout-ms*
-  "How long a server may take. Without any answer a request ends a little later."
+  "The server-side timeout of a request. The client-side timeout is slightly longer."
   3000)
 
 (def ^:private redirects-max 5)
@@ -44,8 +45,8 @@
   (atom nil))
 
 (defn- elsewhere
-  "The same request to where the answer points. Not left to the client: JDK 17's forgets the first request's clock, which
-  then closes a connection under another request."
+  "Returns a copy of the request for the redirect's target. Redirects are followed manually, because JDK 17's client does
+  not cancel the first request's timer, which later closes a connection that another request is using."
   ^HttpRequest [^HttpRequest request ^HttpResponse response]
   (let [every-header (reify BiPredicate (test [_ _ _] true))
         target (.resolve (.uri request) ^String (.get (.firstValue (.headers response) "Location")))
@@ -55,7 +56,7 @@
         .build)))
 
 (defn exchange!
-  "Sends one request, after redirects too, and returns its :status, :header (a function of a name), :bytes and JSON :body."
+  "Sends a request and follows redirects. Returns the :status, :header (a function of a name), :bytes and JSON :body."
   [method url {:keys [headers body]}]
   (let [publisher (if body (HttpRequest$BodyPublishers/ofString body) (HttpRequest$BodyPublishers/noBody))
         builder (-> (HttpRequest/newBuilder (URI/create url))
@@ -75,7 +76,7 @@
                    (json/read-str (String. ^bytes (.body response) "UTF-8") :key-fn keyword))})))))
 
 (defn- outcome
-  "What the answer to a write proves that did not report success."
+  "Classifies an error response as a failed condition, a definite failure or an unknown outcome."
   [{:keys [status body]}]
   (let [error (keyword (:code body (str "status-" status)))]
     (cond
@@ -84,12 +85,12 @@
       :else {:type :info, :error error})))
 
 (defn- versions
-  "Where the key is, as answers say it."
+  "Extracts a key's version and revisions from a response body."
   [{:keys [version createRevision modRevision]}]
   {:version version, :create-revision createRevision, :mod-revision modRevision})
 
 (defn- understand
-  "What an answer says about a call."
+  "Converts an HTTP response to the result of a call."
   [{:keys [f]} {:keys [status body header] :as answer}]
   (let [revision (some-> (header "Kv-Revision") parse-long)
         seen (cond
@@ -107,7 +108,7 @@
       (= :get f) (assoc :consistency (header "Raft-Consistency")))))
 
 (defn answer-or-error
-  "What ask returns; where it got no answer, what that proves."
+  "Returns (ask). On an I/O error, returns :fail if no connection was established, and otherwise :info."
   [ask]
   (try
     (ask)
@@ -116,8 +117,8 @@
     (catch IOException lost {:type :info, :error (keyword (.getSimpleName (class lost)))})))
 
 (defn- remember!
-  "Adds the call with its answer to *calls*, but for long lists, and returns it. A read that was not answered has failed: it
-  has no effect."
+  "Merges a call with its result, records it in *calls* without :items and :results, and returns it. A read with an unknown
+  outcome counts as failed, because it has no effect."
   [call start answer]
   (let [done (merge call answer {:start start, :end (history/now)})
         done (if (and (#{:get :page} (:f call)) (= :info (:type done))) (assoc done :type :fail) done)]
@@ -125,7 +126,7 @@
     done))
 
 (defn- call!
-  "Makes the call and returns it with its answer. Without one it throws an ex-info with :type and :error."
+  "Makes the call and returns it with its result. Unless that is :ok, throws an ex-info with :type and :error."
   [server call request]
   (let [start (history/now)
         done (remember! call start (answer-or-error #(if (fn? server) (server call) (understand call (request)))))]
@@ -134,8 +135,8 @@
     done))
 
 (defn request!
-  "Makes a request that is not about keys, and none of the calls; returns the answer's body. Without success it throws an
-  ex-info with :type and :error."
+  "Sends a request without recording it as a call, and returns the response body. On failure, throws an ex-info with :type
+  and :error."
   [server method path {:keys [body headers]}]
   (let [{:keys [status] :as answer}
         (answer-or-error #(exchange! method (str server path) {:headers headers, :body (some-> body json/write-str)}))]
@@ -144,12 +145,12 @@
       (throw (ex-info (str "no success: " method " " path) (if status (outcome answer) answer))))))
 
 (defn url
-  "Where a key is, at a server."
+  "Returns the URL of a key at a server."
   [server key]
   (str server "/v1/kv/" (URLEncoder/encode ^String key "UTF-8") "?timeout=" *timeout-ms* "ms"))
 
 (defn get
-  "Reads a key; :found is its value, or nil. The consistency is linearizable unless said otherwise."
+  "Reads a key; :found is its value, or nil. The default consistency is linearizable."
   ([server key] (get server key "linearizable"))
   ([server key consistency]
    (call! server {:f :get, :key key, :asked consistency}
@@ -157,7 +158,7 @@
 
 (defn put!
   "Writes a key. Conditions: :if-match a mod-revision, or :if-none-match true for a key that must not exist. With
-  :idempotency-key the call may be repeated."
+  :idempotency-key the call is safe to retry."
   ([server key value] (put! server key value {}))
   ([server key value {:keys [if-match if-none-match idempotency-key] :as conditions}]
    (call! server (merge {:f :put, :key key, :value value} conditions)
@@ -168,8 +169,7 @@
                                  "Idempotency-Key" idempotency-key}}))))
 
 (defn swap-value!
-  "Writes (f value) where the value was read, if nobody wrote in between: the call of the write, or nil when somebody did or
-  f said nil."
+  "Reads a key and writes (f value) by compare-and-set. Returns the write's call, or nil on a conflict or if f returns nil."
   [server key f]
   (let [{:keys [found mod-revision]} (get server key)
         next-value (f found)]
@@ -179,7 +179,7 @@
           written)))))
 
 (defn batch!
-  "Makes many calls in one request, all of them puts or all of them gets; returns each with its answer."
+  "Sends several calls, either all puts or all gets, in one request. Returns each call with its result."
   [server calls]
   (let [start (history/now)
         operations (map #(assoc (select-keys % [:key :value]) :op (:f %)) calls)
@@ -196,26 +196,26 @@
     (mapv #(remember! %1 start %2) calls (if (map? answers) (repeat answers) answers))))
 
 (defn delete!
-  "Deletes a key, if it is there."
+  "Deletes a key, if it exists."
   [server key]
   (call! server {:f :delete, :key key} #(exchange! "DELETE" (url server key) {})))
 
 (defn append!
-  "Writes a value under a new key, which is in the answer: the prefix, then this write's revision."
+  "Writes a value under a new key, which consists of the prefix and this write's revision. The result has the :key."
   [server prefix value]
   (call! server {:f :append, :prefix prefix, :value value}
          #(exchange! "POST" (url server prefix) {:body value})))
 
 (defn txn!
-  "Looks at several keys and changes several, as one. The transaction has :if, :then and :else as POST /v1/txn takes them;
-  the answer says whether it :succeeded and has :results, one for each operation."
+  "Runs a transaction with :if, :then and :else as in POST /v1/txn. The result has :succeeded, and :results with one entry
+  per operation."
   [server txn]
   (call! server (assoc txn :f :txn)
          #(exchange! "POST" (str server "/v1/txn?timeout=" *timeout-ms* "ms") {:body (json/write-str txn)})))
 
 (defn page
-  "The first keys that begin with the prefix, as :items, all of them read at one revision. There are more if the answer has a
-  :cursor, which continues."
+  "Reads one page of the keys with the prefix, as :items, at a single revision. If the result has a :cursor, pass it to get
+  the next page."
   ([server prefix limit] (page server prefix limit nil))
   ([server prefix limit cursor]
    (call! server {:f :page, :prefix prefix, :limit limit, :after cursor}
@@ -226,7 +226,7 @@
                       {}))))
 
 (defn scan
-  "Every key that begins with the prefix, with its value; read page by page."
+  "Returns a map of all keys with the prefix to their values, read page by page."
   [server prefix]
   (loop [found {}, cursor nil]
     (let [{:keys [items cursor]} (page server prefix 1000 cursor)

@@ -19,7 +19,7 @@
   ["--compact-entries" "60" "--compact-tail" "10"])
 
 (defn data-dir
-  "Where the node keeps its log and state."
+  "Returns the node's data directory, which holds its log and state."
   ^File [{:keys [dir disks]} node]
   (if disks
     (disk/data (disks node))
@@ -43,7 +43,7 @@
       ["--auth" "--operator-token" (str file)])))
 
 (defn server
-  "A node's place on disk and on the network; the process is not started yet."
+  "Returns a node's server process, configured with its directories and addresses, but not yet started."
   ^ServerProcess [{:keys [dir etcd-ports faults server-args] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
         java (cond->> (jvm/command test)
@@ -68,15 +68,15 @@
     process))
 
 (defn- own-address
-  "Where a node says that it is. Behind proxies nobody listens there: others would find a way round a proxy. One that joins
-  anew has no other way to them."
+  "Returns the Raft address that a node advertises. With proxies, this is an unused port, so that peers cannot bypass them.
+  Tests in which servers rejoin need the real address, because a rejoining server has no other route to its peers."
   [{:keys [faults] :as test} net node]
   (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
     (str "127.0.0.1:" (Ports/free))
     (net/dialled net node node)))
 
 (defn initial
-  "A node's server as one of the first members of the cluster."
+  "Returns a node's server process as an initial member of the cluster."
   [{:keys [nodes] :as test} net node]
   (server test net node ["--peers" (str/join "," (map #(str % "=" (net/dialled net node %)) nodes))
                          "--advertise-raft" (own-address test net node)]))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.linearizable
-  "Whether a store that does one thing after the other could have given these answers. The judge is that of the simulation
-  and of balsa verify: Wing and Gong's search with Lowe's memory, per key, helped by the revisions in the answers. See
-  io.balsa.linearizability.LinearizabilityChecker."
+  "Checks calls for linearizability with io.balsa.linearizability.LinearizabilityChecker, which the simulation and balsa
+  verify also use. It runs Wing and Gong's search with Lowe's memoization for each key, guided by the revisions in the
+  responses."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker
                                      LinearizabilityChecker$Verdict$Linearizable
@@ -13,7 +13,7 @@
            (java.util.function LongSupplier)))
 
 (defn- bytes-of
-  "A value as the store has it."
+  "Encodes a value as the store's bytes."
   ^ByteBuffer [^String text]
   (.asReadOnlyBuffer (ByteBuffer/wrap (.getBytes text "UTF-8"))))
 
@@ -26,7 +26,7 @@
     :else Precondition/NONE))
 
 (defn- invoke!
-  "Begins the call in the checker's history; returns its id there."
+  "Adds the call's invocation to the checker's history, and returns its ID there."
   [^History judged {:keys [f key value] :as call}]
   (let [key (Key/of ^String key)]
     (case f
@@ -35,7 +35,7 @@
       :delete (.invoke judged 0 (Command$Delete. key (precondition call) false)))))
 
 (defn- answer!
-  "Gives the answer to a call that has one."
+  "Adds the result of an :ok call to the checker's history."
   [^History judged id {:keys [f key found conflict deleted revision version create-revision mod-revision]}]
   (let [id (int id)]
     (cond
@@ -48,7 +48,7 @@
       :else (.ok judged id (Outcome$Deleted. revision deleted nil)))))
 
 (defn- complete!
-  "Ends the call in the checker's history."
+  "Adds the call's completion to the checker's history."
   [^History judged id {:keys [type] :as call}]
   (case type
     :ok (answer! judged id call)
@@ -56,7 +56,8 @@
     :info (.info judged id)))
 
 (defn- judged-history
-  "The calls as the checker has them, and the :ids of each call there: what began before something else ended was beside it."
+  "Converts the calls to the checker's :history, and returns it with the :ids of the calls. If one call starts exactly when
+  another ends, they count as concurrent."
   [calls]
   (let [millis (volatile! 0)
         clock (reify LongSupplier (getAsLong [_] @millis))
@@ -72,17 +73,17 @@
     {:history judged, :ids ids}))
 
 (defn- verdict
-  "Of the checker; it gives up after so many steps, if a number is given."
+  "Returns the checker's verdict. If steps-max is given, the search stops after that many steps."
   ([calls] (LinearizabilityChecker/check ^History (:history (judged-history calls))))
   ([calls steps-max] (LinearizabilityChecker/check ^History (:history (judged-history calls)) (int steps-max))))
 
 (defn- judged
-  "Those of one key, but for reads that asked for less than the newest state."
+  "Returns the calls to check: single-key gets, puts and deletes, except stale reads."
   [calls]
   (vec (filter #(and (#{:get :put :delete} (:f %)) (not= "stale" (:asked %))) calls)))
 
 (defn check-calls
-  "Judges calls."
+  "Checks the calls for linearizability."
   [calls]
   (let [calls (judged calls)
         verdict (verdict calls)]
@@ -98,12 +99,13 @@
       {:valid? :unknown, :calls (count calls), :why (str "the search gave up: " verdict)})))
 
 (def ^:private detours-max
-  "Of the search in a history that is not over, beyond a step for each call: it counts as wrong only if that is easy to see."
+  "The search budget for an incomplete history, in addition to one step per call. Only violations that are cheap to find are
+  reported early."
   5000)
 
 (defn counter-example
-  "Of calls that are not linearizable, the few :answers that contradict each other, and how many :other-writes there were of
-  the same keys by then, which may have taken place or not. Nil when that is not easy to see. See
+  "For calls that are not linearizable, returns a few contradictory responses as :answers. :other-writes counts the other
+  writes to the same keys up to then, which may or may not have taken effect. Returns nil if no small example is found. See
   io.balsa.linearizability.CounterExample."
   [calls]
   (let [calls (judged calls)
@@ -114,7 +116,7 @@
          :other-writes (.otherWrites found)}))))
 
 (defn- until
-  "The calls as they were at a time: what was under way had no answer yet, and a read without one says nothing."
+  "Returns the calls as they were known at a time: writes in flight become :info, and reads in flight are omitted."
   [time calls]
   (keep #(cond
            (< time (:start %)) nil
@@ -124,14 +126,14 @@
         calls))
 
 (defn wrong-already?
-  "Whether no answer that is still to come can make the calls linearizable. Every call that began until this time must have
-  ended."
+  "Returns whether the calls up to this time already violate linearizability, whatever responses follow. Every call that
+  began by then must have ended."
   [calls time]
   (let [calls (vec (until time (judged calls)))]
     (instance? LinearizabilityChecker$Verdict$Violation (verdict calls (+ (count calls) detours-max)))))
 
 (defn checker
-  "Judges every call of a history, and says shortly what is wrong with them."
+  "Checks all calls of a history, and adds a short counterexample if they are not linearizable."
   [_test history]
   (let [calls (history/calls history)
         {:keys [valid?] :as result} (check-calls calls)]

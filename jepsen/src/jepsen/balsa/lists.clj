@@ -1,17 +1,16 @@
 (ns jepsen.balsa.lists
-  "Judges transactions on lists that grow by elements which nobody else adds, as Elle does. Reads show in which order
-  elements came, and so which operation must have been before which; if that goes round in a circle, no order explains the
-  history.
+  "Checks transactions that append unique elements to lists, as Elle does. Reads reveal the order of the elements, and thus
+  dependencies between operations. If those form a cycle, no serial order explains the history.
 
-  An operation of :f :txn has steps as its value, [:append k element] and [:r k list]; an :append or a :read is one of them,
-  as [k element] or [k list]."
+  The value of a :txn operation is a sequence of steps, [:append k element] and [:r k list]. An :append or :read operation
+  is a single step, with the value [k element] or [k list]."
   (:require [jepsen.balsa.cycles :as cycles]
             [jepsen.balsa.history :as history]))
 
 (def ^:private shown-max 3)
 
 (defn steps
-  "What an operation did, one step after the other."
+  "Returns the steps of an operation, in order."
   [{:keys [f value]}]
   (if (= :txn f)
     value
@@ -19,7 +18,8 @@
       [[({:read :r} f f) k v]])))
 
 (defn- consistent?
-  "Whether a transaction's reads agree with its own steps before them: it has seen all of a list, or knows how it ends."
+  "Returns whether a transaction's reads agree with its own earlier steps. An earlier read determines the whole list, and
+  earlier appends alone determine its suffix."
   [op]
   (reduce (fn [known [f k v]]
             (let [{:keys [whole? elements]} (known k)]
@@ -31,7 +31,7 @@
           {} (steps op)))
 
 (defn- longest
-  "For each key the longest list that was read: the order of its elements."
+  "Returns the longest list that was read for each key, which defines the order of its elements."
   [reads]
   (reduce (fn [lists [k list]]
             (cond-> lists
@@ -39,19 +39,19 @@
           {} reads))
 
 (defn- last-of-others
-  "The last element of a read that its own transaction has not added, as [k element], or nil."
+  "Returns the last element of a read that another transaction appended, as [k element], or nil."
   [writers [k list reader]]
   (last (for [element list :when (not (identical? reader (writers [k element])))] [k element])))
 
 (defn- intermediate?
-  "Whether a read ends amid what another transaction added."
+  "Returns whether a read saw only some of the elements that another transaction appended to the list (G1b)."
   [writers [k :as read]]
   (when-let [[_ element :as added] (last-of-others writers read)]
     (not= element (last (for [[f key v] (steps (writers added)) :when (= [:append k] [f key])] v)))))
 
 (defn- edges
-  "What must have been before what; see jepsen.balsa.cycles. Elements that nobody saw came behind all that were seen, if
-  their transaction was acknowledged, or others of its elements were seen."
+  "Returns the dependency edges for jepsen.balsa.cycles. An element that was never read is ordered after all that were,
+  provided that its transaction was acknowledged or another of its elements was read."
   [lists reads writers]
   (let [seen (set (for [[k list] lists, element list] [k element]))
         seen-in-part (into #{} (map (comp :index writers)) seen)
@@ -72,7 +72,8 @@
        [reader :rw after]))))
 
 (defn- orders-unclear
-  "Why reads do not show one order of elements, each added by somebody; an empty map when they do."
+  "Returns the anomalies that prevent a single order of elements: incompatible reads, duplicates, and elements that were
+  never appended. The map is empty if there are none."
   [lists reads writers]
   (let [wrong {:incompatible-order (remove (fn [[k list]] (= list (subvec (lists k) 0 (count list)))) reads)
                :duplicated (for [[k list] reads :when (and (seq list) (not (apply distinct? list)))] [k list])
@@ -81,8 +82,8 @@
                [what (vec (take shown-max (distinct (map #(vec (take 2 %)) found))))]))))
 
 (defn- anomalies
-  "All that is wrong, by name: with the order of elements, with what a transaction saw (G1a: what was refused; G1b: a half;
-  internal: not what it did itself), or else the worst circle."
+  "Returns the anomalies by name: those in the order of elements, G1a (aborted read), G1b (intermediate read) and :internal
+  (a read contradicts its own transaction). If there are none of these, returns the most severe cycle, or nil."
   [ops reads writers]
   (let [lists (longest reads)
         unclear (orders-unclear lists reads writers)
@@ -99,7 +100,7 @@
       (cycles/find-cycle (remove #(= :fail (:type %)) ops) (edges lists reads writers)))))
 
 (defn check
-  "Holds the order that the reads show to itself, and to the clock."
+  "Checks that the order that the reads imply is free of contradictions and agrees with real time."
   [_test history]
   (let [ops (filter #(#{:txn :append :read} (:f %)) (history/completions history))
         steps-of (fn [step ops] (for [op ops, [f k v] (steps op) :when (= step f)] [k v op]))

@@ -1,10 +1,9 @@
 (ns jepsen.balsa.lock
-  "Locks, held for a while by whoever gets them. One holder in five is paused for longer than its lease lasts, does not
-  notice, and goes on writing. What counts is the effect: of the writes that took place under a lock none is older than
-  another holder's.
+  "The lock and election workloads. Clients acquire a lock, hold it briefly, and write with its fencing token. One holder in
+  five pauses for longer than its lease, and then still writes. No write may succeed after a write by a later holder.
 
-  Candidates of an election differ in two ways: they keep a place in the queue alive instead of one long request, and they
-  say who they are."
+  Election candidates differ in two ways: they keep a queue entry alive instead of waiting in one long request, and they
+  publish their identity."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -17,22 +16,22 @@
 (def ^:private waits-max 4)
 
 (defn- path
-  "Of a lock at a server."
+  "Returns the request path for a lock."
   [lock query]
   (str "/v1/locks/" lock "?timeout=" kv/*timeout-ms* "ms" query))
 
 (defn- take-turn!
-  "Asks for the lock and waits for others, all in one request. Returns the fence."
+  "Acquires the lock with a single request, which waits if the lock is held. Returns the fencing token."
   [server lock _me]
   (:fence (kv/request! server "POST" (path lock "&wait=1s") {:body {:ttl (str ttl-ms "ms")}})))
 
 (defn- keep-alive!
-  "Gives the lease its whole time again."
+  "Renews the lease."
   [server lease]
   (kv/request! server "POST" (str "/v1/leases/" lease "/keepalive") {}))
 
 (defn- stand!
-  "Takes a place in the queue and keeps it alive until it is the first. Returns the fence."
+  "Joins the lock's queue, and renews the entry until the lock is granted. Returns the fencing token."
   [server lock me]
   (let [{:keys [fence lease]} (kv/request! server "POST" (path lock "&queue") {:body {:ttl (str ttl-ms "ms"), :value me}})]
     (loop [waits waits-max]
@@ -47,7 +46,7 @@
             (recur (dec waits)))))))
 
 (defn- write-under!
-  "Writes something that only the holder may write: the revision, or why there is none."
+  "Makes a write that is conditional on the fencing token. Returns its revision, or the error."
   [server lock fence]
   (try
     (:modRevision (kv/request! server "PUT" (str "/v1/kv/under-" lock)
@@ -56,7 +55,7 @@
       (:error (ex-data failure)))))
 
 (defn- hold!
-  "Gets the lock, works under it and frees it."
+  "Acquires the lock, writes while holding it, and releases it."
   [server acquire! {lock :value, :keys [process] :as op}]
   (let [asked (history/now)
         me (str "p" process)
@@ -94,12 +93,13 @@
                :else (assoc op :type :fail :error error))))))
 
 (defn- pairs-wrong
-  "Each two neighbours in coll of which (wrong? a b) holds."
+  "Returns the adjacent pairs [a b] of coll for which (wrong? a b) is true."
   [wrong? coll]
   (filter (fn [[a b]] (wrong? a b)) (partition 2 1 coll)))
 
 (defn- believed-until
-  "As long as a holder may take the lock for its own without a renewal, by its own clock: two thirds of the ttl."
+  "Returns the time until which a holder may assume that it holds the lock: two thirds of the TTL after its request, or its
+  release if that is earlier."
   [{:keys [asked gave]}]
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
@@ -120,7 +120,7 @@
       [look hold])))
 
 (defn- judge
-  "What is wrong with what happened to one lock."
+  "Returns the anomalies in the holds and queries of one lock."
   [holds looks]
   (let [effects (for [{[_ fence] :value, :keys [writes]} holds, revision writes :when (number? revision)] [revision fence])
         fence (comp second :value)
@@ -135,7 +135,8 @@
      :another (filter (fn [{[_ fence me] :value}] (and (seq me) (who fence) (not= me (who fence)))) looks)}))
 
 (defn check-locks
-  "Judges each lock by itself. Unknown unless a late write was refused, and a lock was queried while certainly held."
+  "Checks each lock separately. Returns :unknown unless a late write was rejected, and a lock was queried while certainly
+  held."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)
@@ -150,12 +151,12 @@
                      (apply merge-with concat {:renewed-after-step-down (filter :renewed moves)} judged))))
 
 (defn- generator
-  "Mostly holders of two locks, and now and then somebody who asks who it is, or asks the holder to step down."
+  "Generates operations on two locks: mostly acquisitions, and occasionally a query for the holder or a step-down request."
   [_test _ctx]
   {:f (random/one-of [:hold :hold :hold :hold :hold :who :who :step-down]), :value (random/one-of ["a" "b"])})
 
 (defn- contest
-  "A workload whose clients get their locks by acquire!."
+  "Returns a workload whose clients acquire their locks with acquire!."
   [acquire!]
   {:client (->LockClient nil acquire!)
    :generator generator
@@ -164,11 +165,11 @@
    :checker (checker/compose {:locks check-locks})})
 
 (defn workload
-  "Whoever wants a lock waits in his request."
+  "Returns the lock workload, in which clients wait for a lock within one request."
   [_opts]
   (contest take-turn!))
 
 (defn election
-  "Whoever wants to lead has a place in the queue."
+  "Returns the election workload, in which candidates keep an entry in the lock's queue."
   [_opts]
   (contest stand!))

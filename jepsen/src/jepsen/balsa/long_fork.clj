@@ -1,6 +1,7 @@
 (ns jepsen.balsa.long-fork
-  "Keys in small groups, each written once and alone, while others look at a whole group. Of two looks, one has seen all that
-  the other one has: else they saw two writes in opposite orders, which no single store shows."
+  "The long-fork workload. Keys form small groups. Each key is written once, in a separate request, while other clients read
+  whole groups. Of any two reads of a group, one must include all writes that the other saw. Otherwise, they observed two
+  writes in opposite orders."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -12,12 +13,12 @@
 (def ^:private group-size 5)
 
 (defn- prefix
-  "Of a group's keys."
+  "Returns the key prefix of a group."
   [group]
   (str "fork/" group "/"))
 
 (defn- seen
-  "Which members of its group a read has found."
+  "Returns the set of group members that a read found."
   [items]
   (into (sorted-set) (map (comp parse-long :value)) items))
 
@@ -36,14 +37,14 @@
       :read-page (assoc op :type :ok :value [group (seen (:items (kv/page server (prefix group) 1000)))]))))
 
 (defn- fork
-  "Two reads of a group of which each has seen what the other one has not, or nil."
+  "Returns two reads of a group that each saw a write that the other missed, or nil."
   [reads]
   (let [members (comp second :value)]
     (first (remove (fn [[fewer more]] (set/subset? (members fewer) (members more)))
                    (partition 2 1 (sort-by (comp count members) reads))))))
 
 (defn- late
-  "Reads that have not seen what was acknowledged before they began."
+  "Returns the reads that missed a write that was acknowledged before they began."
   [writes reads]
   (let [acknowledged (update-vals (group-by (comp first :value) writes) #(map (juxt (comp second :value) :index) %))]
     (for [{[group members] :value, :keys [invoked], :as read} reads
@@ -52,7 +53,7 @@
       read)))
 
 (defn check-long-fork
-  "Holds the reads of each group to each other, and to the writes before them."
+  "Checks the reads of each group against each other, and against the writes that preceded them."
   [_test history]
   (let [{:keys [write read read-page]} (group-by :f (filter #(= :ok (:type %)) (history/completions history)))
         reads (concat read read-page)
@@ -67,7 +68,7 @@
       (seq late) (assoc :late (show (first late))))))
 
 (defn- generator
-  "Writes of one member after the other, and reads of the groups that are being written."
+  "Returns a generator that writes the keys in sequence, and reads the groups that are currently being written."
   [writes]
   (fn [_test _ctx]
     (let [group (fn [n] (quot n group-size))]
@@ -77,7 +78,7 @@
         2 {:f :read-page, :value [(group (max 0 (- @writes (random/below group-size)))) nil]}))))
 
 (defn workload
-  "At the end the last groups are read again, each at several servers."
+  "Returns the workload. The final phase reads each of the last groups again, once per server."
   [{:keys [nodes]}]
   (let [writes (atom 0)]
     {:client (->LongForkClient nil)

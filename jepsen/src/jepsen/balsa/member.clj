@@ -1,14 +1,15 @@
 (ns jepsen.balsa.member
-  "The registers once more, while servers are removed, come back with nothing, and lose their disks."
+  "The register workload with membership changes: servers are removed and rejoin without data, or lose their disks."
   (:require [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.register :as register]))
 
 (def ^:private more-time-s
-  "A replacement begins only while all servers are current, which is rare between kills on a slow machine."
+  "The extra time allowed. A replacement starts only while all servers are up to date, which is rare between kills on a slow
+  machine."
   360)
 
 (defn workload
-  "As jepsen.balsa.register, with these faults beside those that were asked for."
+  "Returns the register workload, with the :member and :wipe faults in addition to the requested ones."
   [{:keys [faults] :as opts}]
   (assoc (register/workload opts)
          :more-time more-time-s

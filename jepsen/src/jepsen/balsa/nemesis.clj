@@ -1,9 +1,9 @@
 (ns jepsen.balsa.nemesis
-  "What breaks the cluster. A fault is one operation that begins it and, mostly, one that ends it:
+  "Injects faults. A fault consists of an operation that starts it and, usually, one that ends it:
 
     {:process :nemesis, :type :info, :fault :kill, :f :kill, :value [\"n2\"], :done? true, :proof {\"n2\" :dead}}
 
-  :proof is what shows that it happened; without, nobody knows what the run has shown."
+  :proof is the evidence that the fault took effect. Without any for a kind of fault, the run is inconclusive."
   (:require [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.db :as db]
@@ -15,7 +15,7 @@
            (java.nio.file Files Path)))
 
 (def faults
-  "By name, the operations that begin and end a fault. Some are in the namespaces below jepsen.balsa.nemesis."
+  "The operations that start and end each fault, by fault name. Some are implemented in jepsen.balsa.nemesis.*."
   {:kill [:kill :start]
    :kill-all [:kill-all :start]
    :quorum [:kill-majority :start]
@@ -41,11 +41,12 @@
    :lost-responses [:lose-responses :deliver-responses]})
 
 (def background
-  "The faults that leave the servers healthy, and so run beside any number of others."
+  "The faults that leave the servers healthy, and so may overlap with any number of others."
   #{:backup :compact :lost-responses})
 
 (defn targets
-  "The nodes that a fault is aimed at: the leader, a minority, a majority, or any one. Only such as run."
+  "Picks the target nodes of a fault: the leader, a minority, a majority or a random node. Omits nodes that are not
+  running."
   [{:keys [nodes] :as test} {:keys [at-leader?]}]
   (let [majority (inc (quot (count nodes) 2))
         order (random/shuffled nodes)]
@@ -62,7 +63,7 @@
   (get-in test [:db :net]))
 
 (defn stopped?
-  "Whether the kernel has stopped the process (SIGSTOP). Not by slurp, which cannot read /proc everywhere."
+  "Returns whether the process is stopped by SIGSTOP. Avoids slurp, which cannot read /proc on some systems."
   [pid]
   (try
     (let [stat (Files/readString (Path/of "/proc" (into-array String [(str pid) "stat"])))]
@@ -79,23 +80,23 @@
             :else (do (Thread/sleep 10) (recur))))))
 
 (defn- more
-  "How much has been counted since this was last asked of the same kind."
+  "Returns how much the counter of this kind has grown since the previous call."
   [test kind counted]
   (let [[before] (swap-vals! (get-in test [:db :counted]) assoc kind counted)]
     (- counted (kind before 0))))
 
 (defn- newly-held-back
-  "How often the network has held back traffic since the last call."
+  "Returns how often the network has blocked traffic since the previous call."
   [test]
   (more test :held-back (net/held-back (net-of test))))
 
 (defn- proofs
-  "The nodes of which (shown? node) holds, with the proof."
+  "Returns a map from each node for which (shown? node) is true to the proof."
   [proof shown? nodes]
   (zipmap (filter shown? nodes) (repeat proof)))
 
 (defmulti invoke!
-  "Does to the cluster what the operation says, and returns it with what was done as :value, and with its :proof."
+  "Performs a nemesis operation on the cluster. Returns it with the details as :value, and with its :proof."
   (fn [_test op] (:f op)))
 
 (defn- kill!
@@ -111,7 +112,7 @@
   (kill! test op (:nodes test)))
 
 (def ^:private no-quorum-ms
-  "Longer than a request on the etcd port waits for a leader."
+  "How long a majority stays down: longer than a request on the etcd port waits for a leader."
   8000)
 
 (defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]
@@ -147,7 +148,7 @@
   (let [exits (into {} (for [node (or nodes (:nodes test)) :when (db/alive? test node)]
                          (let [exit (db/terminate! test node)]
                            (db/start! test node)
-                           (db/status-soon test node) ; Else a slow machine has all of them start at once.
+                           (db/status-soon test node) ; Otherwise, on a slow machine, all servers would be starting at once.
                            (db/leader-soon test)
                            [node (str "exit code " exit)])))]
     (assoc op :value (vec (keys exits)) :proof exits)))
@@ -162,7 +163,7 @@
         [shape cuts] (if (:at-leader? op)
                        [:leader-alone (net/isolate leader (:nodes test))]
                        (net/partition-of test leader))]
-    (newly-held-back test) ; What earlier faults held back proves nothing.
+    (newly-held-back test) ; Resets the count, so that earlier faults do not confirm this one.
     (doseq [[from to] cuts]
       (net/cut! (net-of test) from to))
     (assoc op :value [shape (vec (sort cuts))])))

@@ -1,19 +1,19 @@
 (ns jepsen.balsa.net
-  "The network between servers, and its partitions. A partition is a set of cuts, and a cut [a b] means that nothing that a
-  sends reaches b."
+  "The network between servers, and its partitions. A partition is a set of cuts. A cut [a b] blocks all traffic from a to
+  b."
   (:require [jepsen.balsa.random :as random]))
 
 (defprotocol Net
-  "Jepsen's net, with what the servers of a test need to be started on it."
+  "Like Jepsen's Net protocol, plus the addresses and commands that are needed to start servers on the network."
   (address [net node] "The :host of a node, with its :http and :raft ports.")
-  (dialled [net from to] "host:port at which the first node dials the second.")
-  (command [net node command] "The command that runs another one where the node is.")
-  (cut! [net from to] "Holds back what the first node sends to the second.")
-  (heal! [net] "Lets everything through.")
-  (held-back [net] "How often something was held back since the run began.")
-  (delay! [net millis] "Passes on later what comes from now on.")
-  (delayed [net] "How often something came later since the run began.")
-  (close! [net] "Leaves nothing behind."))
+  (dialled [net from to] "Returns the host:port that the first node uses to connect to the second.")
+  (command [net node command] "Wraps a command so that it runs on the node's network.")
+  (cut! [net from to] "Blocks traffic from the first node to the second.")
+  (heal! [net] "Removes all cuts.")
+  (held-back [net] "Returns how often traffic was blocked since the run began.")
+  (delay! [net millis] "Delays all further traffic by this many milliseconds.")
+  (delayed [net] "Returns how often traffic was delayed since the run began.")
+  (close! [net] "Releases all resources of the network."))
 
 (defn url
   "Returns the URL of a node's HTTP API."
@@ -22,29 +22,29 @@
     (str "http://" host ":" http)))
 
 (defn- between
-  "Cuts in both directions between each of these nodes and each of those."
+  "Returns the cuts, in both directions, between two groups of nodes."
   [these those]
   (set (for [a these, b those, cut [[a b] [b a]]] cut)))
 
 (defn isolate
-  "One node alone."
+  "Returns the cuts that isolate one node."
   [node nodes]
   (between [node] (remove #{node} nodes)))
 
 (defn- halves
-  "A minority and a majority."
+  "Returns the cuts that split the nodes into a random minority and majority."
   [nodes]
   (let [order (random/shuffled nodes)]
     (apply between (split-at (quot (count nodes) 2) order))))
 
 (defn- bridge
-  "Two halves that only one node can reach, which is in neither."
+  "Returns the cuts that split the nodes into two halves, except for one bridge node that can reach both."
   [nodes]
   (let [[_ & others] (random/shuffled nodes)]
     (apply between (split-at (quot (count others) 2) others))))
 
 (defn- one-way
-  "A node that hears nobody, or that nobody hears."
+  "Returns the cuts that block either all incoming or all outgoing traffic of a node."
   [node nodes]
   (let [others (remove #{node} nodes)]
     (set (if (zero? (random/below 2))
@@ -52,7 +52,8 @@
            (map #(vector % node) others)))))
 
 (defn- ring
-  "Every node reaches a majority, and no two the same one. Needs five nodes: of three it would cut every link."
+  "Returns the cuts that let every node reach a different majority. Requires five nodes: with three, it would cut every
+  link."
   [nodes]
   (let [order (random/shuffled nodes)
         n (count order)
@@ -62,7 +63,7 @@
            [(order i) (order j)]))))
 
 (defn partition-of
-  "A shape, drawn by chance, and its cuts. Half of them part the leader from others."
+  "Picks a random partition, and returns [shape cuts]. At least half of the choices target the leader."
   [{:keys [nodes]} leader]
   (let [shape (random/one-of (cond-> [:leader-alone :leader-alone :one-way :one-way :halves :one-alone :bridge]
                                (<= 5 (count nodes)) (conj :ring)))]

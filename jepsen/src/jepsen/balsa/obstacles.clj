@@ -1,5 +1,5 @@
 (ns jepsen.balsa.obstacles
-  "Why a test cannot run on this machine."
+  "Checks whether this machine meets the prerequisites of a test."
   (:require [clojure.java.io :as io]
             [clojure.java.shell :as shell]
             [clojure.string :as str]
@@ -8,23 +8,23 @@
             [jepsen.balsa.flushes :as flushes]))
 
 (defn- root?
-  "Whether this process may do everything."
+  "Returns whether this process runs as root."
   []
   (= "root" (System/getProperty "user.name")))
 
 (defn- commands?
-  "Whether there are all of these commands."
+  "Returns whether all of these commands are on the PATH."
   [& commands]
   (let [directories (str/split (System/getenv "PATH") #":")]
     (every? (fn [command] (some #(.canExecute (io/file % command)) directories)) commands)))
 
 (defn- loop-devices?
-  "Whether one is free."
+  "Returns whether a loop device is free."
   []
   (zero? (:exit (shell/sh "losetup" "-f"))))
 
 (defn obstacle
-  "Why a test with this network and these faults cannot run here; nil when it can."
+  "Returns why a test with this network and these faults cannot run on this machine, or nil if it can."
   [{:keys [etcd net nemesis via] :as opts}]
   (let [fault? (set nemesis)]
     (cond

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.perf
-  "Latency and rate over time as one SVG, with the faults and leader changes drawn in."
+  "Plots latency and throughput over time as one SVG, with the faults and leader changes marked."
   (:require [clojure.string :as str]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.history :as history]))
@@ -21,12 +21,13 @@
   (format "hsl(%d,60%%,86%%)" (mod (* 137 row) 360)))
 
 (defn- seconds
-  "Nanoseconds as seconds."
+  "Converts nanoseconds to seconds."
   [nanos]
   (/ nanos 1e9))
 
 (defn spans
-  "When each fault was on, from the beginning of its first step to the end of its last; a kind of fault is a :row."
+  "Returns the time span of each fault, from the start of its first step to the end of its last. Each kind has its own
+  :row."
   [{:keys [faults]} history]
   (for [[row [fault steps]] (map-indexed vector faults)
         records (->> (history/nemesis-ops history)
@@ -35,12 +36,12 @@
     {:fault fault, :row row, :start (:time (first records)), :end (:time (last records))}))
 
 (defn- text
-  "A label."
+  "Returns an SVG text label."
   [x y label]
   (format "<text x='%.0f' y='%.0f'>%s</text>" (double x) (double y) label))
 
 (defn- shades
-  "The faults behind a diagram, each kind in its own colour and row."
+  "Returns the shaded background areas that mark the faults. Each kind has its own colour and row."
   [x top spans]
   (let [rows (inc (reduce max 0 (map :row spans)))
         row-height (/ height rows)]
@@ -51,7 +52,7 @@
                    (fault-colour row) (name fault))))))
 
 (defn- latencies
-  "A point for each operation; the height is the logarithm of its latency, from 0.1 ms to 10 s."
+  "Plots a point for each operation, with its latency on a logarithmic scale from 0.1 ms to 10 s."
   [x top ops]
   (let [every (inc (quot (count ops) points-max))
         y (fn [nanos] (+ top (* height (- 1 (/ (+ 1 (Math/log10 (min 1e4 (max 0.1 (/ nanos 1e6))))) 5)))))]
@@ -63,7 +64,7 @@
                (x (:time invoked)) (y (- time (:time invoked))) (colours type))))))
 
 (defn- rates
-  "A line for each outcome: operations a second."
+  "Plots the operations per second, with one line for each outcome."
   [x top ops]
   (let [per-second (frequencies (map (juxt :type #(long (seconds (:time %)))) ops))
         most (reduce max 1 (vals per-second))
@@ -96,7 +97,7 @@
             (str (vertical at bottom (+ bottom 5) "stroke='#999'") (text (- at 10) (+ bottom 19) (str s " s")))))))
 
 (defn- legend
-  "Returns the key for the outcomes, the leader changes and the faults, in a column beside the diagrams."
+  "Returns the legend for the outcomes, the leader changes and the faults, in a column beside the diagrams."
   [spans]
   (let [x (+ left plot-width 20)
         y #(+ upper (* 22 %))
@@ -109,7 +110,7 @@
                   (text (+ x 22) (+ (y i) 12) label))))))
 
 (defn svg
-  "The whole picture."
+  "Returns the complete SVG document."
   [test history]
   (let [ops (filterv :invoked (history/completions history))
         spans (spans test history)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.program
-  "Programs of users, beside the servers: processes of their own, which can be paused and killed like any. Each does what it
-  is told on its input, a form a line, and says on its output what came of it."
+  "Runs test applications as separate processes, so that they can be paused and killed. Each reads commands from standard
+  input, one EDN form per line, and writes its responses to standard output."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -11,27 +11,27 @@
            (java.lang ProcessBuilder$Redirect)))
 
 (def ^:private patience-ms
-  "Behind it a program hangs: no call of a client lasts as long."
+  "The response timeout, after which a program is considered hung. No client call takes this long."
   90000)
 
 (defn- java-command
-  "Java with the harness's classes; those in :classes, when there are any, come before them."
+  "Returns the command that starts a JVM with the harness's class path, preceded by the :classes directory if given."
   [{:keys [classes]} main arguments]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
           jvm/serial-collector
           ["-Xmx64m" "-XX:TieredStopAtLevel=1"
            "-cp" (str/join File/pathSeparator (remove nil? [classes (System/getProperty "java.class.path")]))
-           ;; What libraries log must not pass for an answer: it goes to standard error.
+           ;; Sends library logging to standard error, so that it is not mistaken for a response.
            "clojure.main" "-e" "(System/setOut System/err)" "-m" main]
           arguments))
 
 (defn alive?
-  "Whether the program runs, be it stopped."
+  "Returns whether the program is alive, even if it is paused."
   [{:keys [^Process process]}]
   (.isAlive process))
 
 (defn kill!
-  "SIGKILL; returns when the program is gone."
+  "Sends SIGKILL, and waits until the program has exited."
   [{:keys [^Process process ^Thread hook]}]
   (.waitFor (.destroyForcibly process))
   (try
@@ -46,16 +46,16 @@
       (throw (ex-info (str "cannot send SIG" signal ": " err) {})))))
 
 (defn tell!
-  "Has the program do something, and waits for nothing."
+  "Sends a command to the program without waiting for the response."
   [{:keys [^Writer in]} form]
   (try
     (.write in (prn-str form))
     (.flush in)
-    (catch IOException _ended nil))) ; Its answer will say so.
+    (catch IOException _ended nil))) ; answer! reports the exit.
 
 (defn answer!
-  "What came of what the program was told. Throws an ex-info with :type and :error when it has ended, or says nothing for so
-  long that it hangs; then it is killed."
+  "Returns the program's next response. Throws an ex-info with :type and :error if the program has exited or times out. On a
+  timeout, also kills it."
   [{:keys [^BufferedReader out] :as program}]
   (let [line (deref (future (try (.readLine out) (catch IOException _ended nil))) patience-ms :silent)]
     (when (= :silent line)
@@ -65,14 +65,14 @@
       (throw (ex-info "the program has not answered" {:type :info, :error (or line :killed)})))))
 
 (defn ask!
-  "Has the program do something; what came of it."
+  "Sends a command to the program, and returns its response."
   [program form]
   (tell! program form)
   (answer! program))
 
 (defn start!
-  "Starts the namespace's -main as a program on the machine of a node, or of the harness if node is nil, and waits until it
-  is ready. It does not outlive the harness."
+  "Starts the namespace's -main as a process on a node's network, or on the harness's if node is nil, and waits until it is
+  ready. The process is killed when the harness exits."
   [test node main & arguments]
   (let [command (cond->> (java-command test main arguments)
                   node (db/command-beside test node))

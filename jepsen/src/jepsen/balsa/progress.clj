@@ -54,7 +54,7 @@
     batches (conj (str "Batches served: at least " (:count batches) "."))))
 
 (defn judged
-  "Returns a sentence that states how many periods the liveness and attribution checkers judged."
+  "Returns a sentence that states how many periods the liveness and attribution checkers evaluated."
   [{:keys [liveness attribution]}]
   (str "Periods judged: " (:judged liveness) " for liveness, " (:judged attribution) " for attribution."))
 

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.queue
-  "A queue out of keys: who adds has the store make a new key behind all others, who takes deletes the first one, provided
-  that nobody else has. What was acknowledged comes out once, in the order of the keys."
+  "The queue workload. Producers append keys, which the store orders after all existing ones. Consumers delete the first
+  key, on the condition that it is unchanged. Every acknowledged element must be dequeued exactly once, in key order, or
+  remain in the queue."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -13,7 +14,7 @@
 (def ^:private attempts-max 10)
 
 (defn- take!
-  "Takes the first element: the operation with its [key element], also where nobody knows whether it was taken."
+  "Dequeues the first element. Returns the operation with [key element] as its value, even if the outcome is unknown."
   [server op]
   (loop [attempts attempts-max]
     (let [{:keys [key value modRevision]} (first (:items (kv/page server prefix 1)))
@@ -42,12 +43,13 @@
                                              (sort (kv/scan server prefix)))))))
 
 (defn- repeated
-  "What is in coll more than once."
+  "Returns the elements that occur more than once in coll."
   [coll]
   (for [[element n] (frequencies coll) :when (< 1 n)] element))
 
 (defn- unexplained
-  "What somebody saw and nobody can have added: elements that were refused, or are at another key than was acknowledged."
+  "Returns the observed elements that no add explains: they were never sent, were rejected, or were acknowledged with
+  another key."
   [adds seen]
   (let [added (into {} (map (fn [{[key element] :value, :keys [type]}] [element [type key]])) adds)]
     (remove (fn [[key element]]
@@ -56,8 +58,8 @@
             seen)))
 
 (defn- judge-look
-  "What is wrong with one look at the whole queue: elements that are gone though nobody can have taken them, and some that
-  are there though they were taken before."
+  "Returns the anomalies in one read of the whole queue: elements that are missing although they cannot have been dequeued
+  (:lost), and elements that are present although they were dequeued earlier (:back-again)."
   [adds takes {:keys [index value invoked]}]
   (let [before (fn [ops] (into #{} (comp (filter #(< (:index %) (:index invoked))) (map :value)) ops))
         known (filter #(= :ok (:type %)) takes)
@@ -66,8 +68,8 @@
      :back-again (set/intersection (before known) (set value))}))
 
 (defn check-queue
-  "Holds what was taken, and what is left, to what was added. A take that nobody knows the end of may have taken its element
-  or not."
+  "Checks the dequeued and remaining elements against the added ones. A take with an unknown outcome may or may not have
+  removed its element."
   [_test history]
   (let [{adds :add, takes :take, looks :look} (group-by :f (history/completions history))
         takes (filter #(or (= :ok (:type %)) (and (= :info (:type %)) (first (:value %)))) takes)
@@ -90,7 +92,7 @@
            wrong)))
 
 (defn- generator
-  "Elements, each once, nearly as many takers, and now and then a look at what is there."
+  "Returns a generator of adds with unique elements, slightly fewer takes, and occasional reads of the whole queue."
   [elements]
   (fn [_test _ctx]
     (case (int (random/below 20))
@@ -99,7 +101,7 @@
       {:f :add, :value [nil (swap! elements inc)]})))
 
 (defn workload
-  "At the end each server is asked what is left."
+  "Returns the workload. The final phase reads the remaining elements once per server."
   [{:keys [nodes]}]
   {:client (->QueueClient nil)
    :generator (generator (atom 0))

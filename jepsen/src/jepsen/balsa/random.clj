@@ -1,35 +1,35 @@
 (ns jepsen.balsa.random
-  "Chance with a seed: each thread of a run draws from its own source, so what one of them asks for does not depend on how
-  fast the others are."
+  "Seeded randomness. Each thread of a run has its own generator, so that its choices do not depend on the timing of the
+  others."
   (:import (java.util ArrayList Collection Collections Random)))
 
 (def ^:dynamic ^Random *random*
-  "The source of this thread."
+  "The current thread's random number generator."
   (Random.))
 
 (defmacro with-seed
-  "Runs the body with a source of its own."
+  "Runs the body with a new random number generator that has this seed."
   [seed & body]
   `(binding [*random* (Random. (long ~seed))] ~@body))
 
 (defn below
-  "A whole number from 0 to n - 1."
+  "Returns a random integer from 0 to n - 1."
   [n]
   (.nextInt *random* (int n)))
 
 (defn between
-  "A whole number from low to high."
+  "Returns a random integer from low to high, inclusive."
   [low high]
   (+ low (below (inc (- high low)))))
 
 (defn shuffled
-  "All of coll, in another order."
+  "Returns the elements of coll in random order."
   [coll]
   (let [order (ArrayList. ^Collection coll)]
     (Collections/shuffle order *random*)
     (vec order)))
 
 (defn one-of
-  "Any element of coll, which is not empty."
+  "Returns a random element of coll, which must not be empty."
   [coll]
   (nth (vec coll) (below (count coll))))

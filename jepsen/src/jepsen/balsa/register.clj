@@ -1,5 +1,5 @@
 (ns jepsen.balsa.register
-  "Reads, writes and compare-and-sets of many independent registers, at all servers."
+  "The register workload: reads, writes and compare-and-sets on many independent registers, at all servers."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.linearizable :as linearizable]
@@ -8,7 +8,7 @@
 (def ^:private keys-at-once 10)
 
 (def ^:private operations-per-key
-  "Enough for a fault or two, and few enough for any checker of histories."
+  "Enough operations to span a fault or two, but few enough for any linearizability checker."
   200)
 
 (defrecord RegisterClient [server]
@@ -28,13 +28,13 @@
                (assoc op :type (if written :ok :fail)))))))
 
 (defn- key-after
-  "One of the keys that are in use after so many operations."
+  "Returns a random key from the group that is active after this many operations."
   [operations]
   (str "r" (+ (* keys-at-once (quot operations (* keys-at-once operations-per-key)))
               (random/below keys-at-once))))
 
 (defn- generator
-  "Operations without end."
+  "Returns an endless generator of reads, writes and compare-and-sets."
   [operations]
   (fn [_test _ctx]
     (let [k (key-after (swap! operations inc))
@@ -45,7 +45,7 @@
         (3 4) {:f :cas, :value [k [(value) (value)]]}))))
 
 (defn workload
-  "Every answer must be that of a store which does one thing after the other."
+  "Returns the workload, which checks that the calls are linearizable."
   [_opts]
   (let [operations (atom 0)]
     {:client (->RegisterClient nil)

@@ -1,10 +1,11 @@
 (ns jepsen.balsa.revisions
-  "Whether the store's revision only went on, whatever was asked for: no answer shows an older one than was known before the
-  question, and what changed something shows a newer one. For workloads with transactions, whose keys are not independent."
+  "Checks that the store's revision is monotonic across all kinds of calls: no response has a lower revision than was known
+  before its request, and every change has a higher one. Used for workloads with transactions, whose keys are not
+  independent."
   (:require [jepsen.balsa.history :as history]))
 
 (defn- changed?
-  "Whether the call surely changed something."
+  "Returns whether the call certainly changed the store."
   [{:keys [f conflict deleted succeeded then else]}]
   (case f
     (:put :append) (not conflict)
@@ -13,7 +14,7 @@
     false))
 
 (defn check-calls
-  "Judges the calls that report the store's current revision."
+  "Checks the calls that report the store's current revision."
   [calls]
   (let [answered (filter #(and (= :ok (:type %)) (:revision %) (not (:key-revision? %)) (not= "stale" (:asked %))) calls)
         newest (fn [a b] (if (and a (<= (:revision b) (:revision a))) a b))]
@@ -27,6 +28,6 @@
         {:valid? (if (seq answered) true :unknown), :calls (count answered)}))))
 
 (defn checker
-  "Judges every call of a history."
+  "Checks all calls of a history."
   [_test history]
   (check-calls (history/calls history)))

@@ -13,7 +13,7 @@
   (:import (java.util.concurrent Semaphore)))
 
 (defn- attempt
-  "What (f op) returns; where it failed, the operation with the :error."
+  "Returns (f op), or the operation with an :error if f throws."
   [op f]
   (try
     (f op)
@@ -21,8 +21,8 @@
       (merge op {:error (str failure)} (select-keys (ex-data failure) [:anomaly?])))))
 
 (defn- apply!
-  "Records a step of a fault, does it, and records what it did. Steps are done one at a time; where one has an :await, a
-  function that waits for its proof, others go on meanwhile."
+  "Performs a step of a fault, and records its start and its result. Steps run one at a time. If a step returns an :await
+  function, which waits for its proof, other steps may run during that wait."
   [{:keys [db history] :as test} fault step]
   (let [op (history/record! history (merge {:process :nemesis, :type :info, :fault fault, :value nil} step))
         {:keys [await] :as done} (locking db (attempt op #(nemesis/invoke! test %)))
@@ -32,7 +32,7 @@
     (observer/record-with-servers! test (assoc done :done? true))))
 
 (def ^:private served-between-faults
-  "Operations; with fewer, a run on a slow machine would say little."
+  "The number of operations that must succeed between faults. With fewer, a run on a slow machine would test little."
   30)
 
 (defn- await-service
@@ -46,7 +46,7 @@
       (Thread/sleep 50))))
 
 (def ^:private lasting-ms
-  "Long enough for the liveness and attribution checkers to judge the fault."
+  "The duration of a lasting fault: long enough for the liveness and attribution checkers to evaluate it."
   16000)
 
 (defn- lasting-number
@@ -58,13 +58,14 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Whether a fault that has its room must hit the leader: until that has changed, each one that begins alone does."
+  "Returns whether a fault that has acquired its permits must target the leader. Until the leader has changed, every fault
+  that starts while no other is active does."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
 
 (defn- confirm!
-  "Notes the fault as confirmed once it has had an effect, and the health checkers have judged it if they must."
+  "Marks the fault as confirmed once it has had an effect and, for a disk fault, the health checkers have evaluated it."
   [{:keys [db history] :as test} fault]
   (when (and (not (@(:confirmed db) fault))
              (some #(and (= fault (:fault %)) (seq (:proof %))) @history)
@@ -73,15 +74,15 @@
     (swap! (:confirmed db) conj fault)))
 
 (defn- yields?
-  "Whether a confirmed fault leaves its room to one that is not confirmed yet."
+  "Returns whether this fault is confirmed and should wait, so that an unconfirmed fault gets its turn."
   [{:keys [db faults]} fault]
   (let [confirmed @(:confirmed db)
         competing (set (remove nemesis/background (keys faults)))]
     (and (< 2 (count competing)) (competing fault) (confirmed fault) (not-every? confirmed competing))))
 
 (defn run-fault!
-  "Begins and ends one kind of fault, again and again, until (running?) is false. Apart from background faults, two kinds at
-  most are on at a time, and neither makes room for a third one before clients are served."
+  "Starts and ends one kind of fault repeatedly, until (running?) is false. Apart from background faults, at most two kinds
+  are active at a time, and each releases its permits only after clients have been served again."
   [{:keys [db] :as test} fault running?]
   (let [[begin end] (nemesis/faults fault)
         ^Semaphore room (:room db)
@@ -92,11 +93,11 @@
     (wait! 500 2000)
     (doseq [round (range) :while (running?)
             :let [lasting (when end (lasting-number test fault round))
-                  ;; Brief cuts would heal a concurrent partition.
+                  ;; Brief cuts run alone, because they would heal a concurrent partition.
                   permits (int (cond (nemesis/background fault) 0, (or lasting (= :brief-cuts fault)) 2, :else 1))
-                  ;; These need a whole cluster, so they begin alone. Another fault may then overlap them.
+                  ;; These faults need all servers up, so they start alone. Another fault may then overlap them.
                   start-permits (int (if (#{:member :wipe :damage :lag :snapshot} fault) 2 permits))]]
-      (when (pos? start-permits) ; A fair semaphore would queue even a request for nothing.
+      (when (pos? start-permits) ; A fair semaphore would queue even a request for zero permits.
         (.acquire room start-permits))
       (let [refused? (try
                        (when-let [begun (try

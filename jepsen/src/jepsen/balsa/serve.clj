@@ -1,5 +1,5 @@
 (ns jepsen.balsa.serve
-  "The runs in a browser: directories as lists, files as they are. On 127.0.0.1 only."
+  "A web server for browsing test results. It serves directory listings and files, on 127.0.0.1 only."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.string :as str])
@@ -11,7 +11,7 @@
   {"html" "text/html", "svg" "image/svg+xml"})
 
 (defn- verdict
-  "The verdict on the run in a directory, or nothing."
+  "Returns the verdict of the run in a directory as text, or an empty string if it has no results."
   [^File directory]
   (let [results (io/file directory "results.edn")]
     (if (.isFile results)
@@ -19,7 +19,7 @@
       "")))
 
 (defn- listing
-  "A directory as a page, the newest run first."
+  "Returns an HTML listing of a directory, with the newest run first."
   [^File directory]
   (str "<!doctype html><meta charset=utf-8><title>" (.getName directory) "</title><ul>"
        (str/join (for [^File file (reverse (sort (.listFiles directory)))
@@ -28,7 +28,7 @@
        "</ul>"))
 
 (defn- answer!
-  "Sends one file or list; 404 for what is not below the root."
+  "Responds with a file or a directory listing, or with 404 if the path is missing or outside the root."
   [^File root ^HttpExchange exchange]
   (let [file (.getCanonicalFile (io/file root (subs (.getPath (.getRequestURI exchange)) 1)))
         inside? (.startsWith (.toPath file) (.toPath root))
@@ -44,7 +44,7 @@
       (.write out ^bytes body))))
 
 (defn start!
-  "Serves the directory at the port, 0 for any; returns the server."
+  "Serves the directory on the port, or on any free port if that is 0. Returns the server."
   ^HttpServer [directory port]
   (let [root (.getCanonicalFile (io/file directory))
         server (HttpServer/create (InetSocketAddress. (InetAddress/getLoopbackAddress) (int port)) 0)]
@@ -53,7 +53,7 @@
     server))
 
 (defn serve!
-  "Serves store/ until the process is ended."
+  "Serves store/ until the process is terminated."
   [port]
   (.mkdirs (io/file "store"))
   (let [server (start! "store" port)]

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.set
-  "Sets that only grow. Half of each is the value of a single key, changed by compare-and-set, the other half has a key for
-  each element, written only if it is new. Every acknowledged element is there in every later read. Elements are numbers, and
-  when a set has enough of them the next one begins. Some reads take a backup, and look at that."
+  "The grow-only set workload. Part of each set is stored in a single key and updated by compare-and-set. The rest has one
+  key per element, written only if absent. Every acknowledged element must appear in every later read. Elements are numbers,
+  and a new set starts when the current one is full. Some reads take a backup and read the set from it."
   (:require [clojure.string :as str]
             [jepsen.balsa.backup :as backup]
             [jepsen.balsa.checker :as checker]
@@ -18,12 +18,12 @@
 (def ^:private reads-per-first-backup 3)
 
 (defn- set-of
-  "The set that an element belongs to."
+  "Returns the number of the set that an element belongs to."
   [element]
   (quot element elements-per-set))
 
 (defn- elements
-  "Of the single key, in the order in which they were added."
+  "Parses the value of a set's shared key into its elements, in insertion order."
   [value]
   (when-not (str/blank? value)
     (map parse-long (str/split value #" "))))
@@ -52,8 +52,8 @@
               (assoc op :type :ok :value [s (vec (concat together alone))])))))
 
 (defn- judge-read
-  "What is wrong with one read: elements that are not there though acknowledged before it began, that nobody added or whose
-  clients were told that they were not added, and that are there twice."
+  "Returns the anomalies in one read: elements that are missing although acknowledged before it began (:lost), that were
+  never added or whose add failed (:unexpected), and that occur twice (:duplicated)."
   [acknowledged possible {[s elements] :value, :keys [invoked]}]
   (let [seen (set elements)
         before (for [[element index] (acknowledged s) :when (< index (:index invoked))] element)]
@@ -62,7 +62,7 @@
      :duplicated (vec (for [[element times] (frequencies elements) :when (< 1 times)] element))}))
 
 (defn check-set
-  "Holds each read to what was added. Unknown when the last read came before the last element."
+  "Checks each read against the added elements. Returns :unknown unless each set was read after its last acknowledged add."
   [_test history]
   (let [{reads :read, :as by-f} (group-by :f (history/completions history))
         reads (filter #(= :ok (:type %)) reads)
@@ -87,13 +87,14 @@
       (seq wrong) (assoc :wrong-reads (count wrong), :first-wrong (first wrong)))))
 
 (defn check-backups
-  "Unknown unless a backup succeeded. check-set judges its contents."
+  "Returns :unknown unless a backup succeeded. check-set checks its contents."
   [_test history]
   (let [taken (count (filter #(and (:backup? %) (= :ok (:type %))) history))]
     (checker/verdict (pos? taken) {:count taken} {})))
 
 (defn- generator
-  "Elements, each once, and now and then a read. Backups are frequent until one has succeeded, because a run needs one."
+  "Returns a generator of adds with unique elements, and occasional reads. Backups are frequent until one has succeeded,
+  because a run needs one."
   [element backed-up?]
   (fn [_test _ctx]
     (case (int (random/below 10))
@@ -103,7 +104,7 @@
       {:f :create, :value (swap! element inc)})))
 
 (defn workload
-  "At the end each set is read a few times, and the last one also from a backup."
+  "Returns the workload. The final phase reads each set a few times, and the last set also from a backup."
   [{:keys [nodes]}]
   (let [element (atom 0)
         backed-up? (atom false)]

@@ -4,7 +4,7 @@
   (:import (io.balsa.testkit ServerProcess)))
 
 (defn- signal!
-  "Calls send!, and returns whether the server was still there to receive the signal."
+  "Calls send!, and returns whether the server was still alive to receive the signal."
   [^ServerProcess server send!]
   (try
     (send!)

@@ -1,9 +1,9 @@
 (ns jepsen.balsa.spans
-  "Who had something at the same time, be that measured by a clock or by revisions.")
+  "Finds overlapping intervals, of time or of revisions.")
 
 (defn crowds
-  "Of spans [begin end what], each group of more than n that were on at one moment, in the order of their begins. One that
-  ends where another begins was not beside it."
+  "Given spans [begin end item], returns the items of each group of more than n spans that overlap at one point, ordered by
+  begin. A span that ends where another begins does not overlap it."
   [n spans]
   (->> (sort-by first spans)
        (reductions (fn [on [begin :as span]]

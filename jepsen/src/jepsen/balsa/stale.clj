@@ -1,6 +1,6 @@
 (ns jepsen.balsa.stale
-  "Reads that may be old, but no older than their answers say: each shows its key as it was at the answer's revision, which
-  is none of the future."
+  "The stale read workload. A read may be outdated, but must show its key exactly as it was at the revision in the response,
+  and that revision must not be from the future."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -23,7 +23,7 @@
                  (assoc op :type :ok)))))
 
 (defn- complaint
-  "What is wrong with one stale read, or nil. The writes are those of its key, by revision."
+  "Returns the anomaly in one stale read, or nil. `writes` is a sorted map from revision to write for the read's key."
   [writes {:keys [revision found mod-revision end]}]
   (let [[newest write] (first (rsubseq writes <= revision))]
     (cond
@@ -33,7 +33,7 @@
       (and found (= mod-revision newest) (not= found (:value write))) :another-value)))
 
 (defn check-stale
-  "Holds stale reads to the writes whose revisions are known."
+  "Checks stale reads against the writes whose revisions are known."
   [_test history]
   (let [{:keys [get put]} (group-by :f (filter #(= :ok (:type %)) (history/calls history)))
         writes (reduce (fn [writes {:keys [key mod-revision] :as write}]
@@ -54,7 +54,7 @@
       (seq wrong) (assoc :wrong (count wrong), :first-wrong (first wrong)))))
 
 (defn- generator
-  "Writes of values that nobody else writes, and twice as many reads."
+  "Returns a generator of writes with unique values, and twice as many reads."
   []
   (let [values (atom 0)]
     (fn [_test _ctx]
@@ -64,7 +64,7 @@
           {:f :read, :value [k nil]})))))
 
 (defn workload
-  "Old reads are allowed, and counted."
+  "Returns the workload. Outdated reads are allowed, and are counted."
   [_opts]
   {:client (->StaleClient nil)
    :generator (generator)

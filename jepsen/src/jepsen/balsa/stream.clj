@@ -1,6 +1,6 @@
 (ns jepsen.balsa.stream
-  "GET /v1/watch as any client would use it: Server-Sent Events, lines of JSON, or one answer after a while. Events are the
-  API's JSON; those behind which a client may go on elsewhere are :whole."
+  "A client for GET /v1/watch in its three forms: Server-Sent Events, newline-delimited JSON and long polling. Events are
+  the API's JSON objects. An event is marked :whole if a client may resume after it, even at another server."
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
             [jepsen.balsa.kv :as kv])
@@ -8,8 +8,8 @@
            (java.net HttpURLConnection URI)))
 
 (defn lines
-  "What a GET answers, line by line, until there are enough, or the time is over; whatever came by then. The connection is
-  closed, wherever the server was. With a :body the request is a POST."
+  "Sends a GET, or a POST if there is a :body. Returns the response lines that arrive until :lines-max or the timeout :ms is
+  reached, and then closes the connection, even in mid-stream."
   [url headers {:keys [body lines-max ms]}]
   (let [^HttpURLConnection connection (.openConnection (.toURL (URI/create url)))
         end (+ (System/nanoTime) (* 1000000 ms))]
@@ -32,12 +32,13 @@
       (finally (.disconnect connection)))))
 
 (defn- event
-  "A line's JSON."
+  "Parses a line of JSON."
   [line]
   (json/read-str line :key-fn keyword))
 
 (defn server-sent
-  "Events out of their lines: one counts once the empty line behind it has come, and is whole if it has an id."
+  "Parses lines of Server-Sent Events. An event counts only once its terminating blank line has arrived, and is :whole if it
+  has an ID."
   [lines]
   (loop [lines lines, fields {}, events []]
     (if-let [[line & others] (seq lines)]
@@ -51,12 +52,12 @@
       events)))
 
 (defn- whole?
-  "Whether a client may go on behind the event, by its JSON alone."
+  "Returns whether a client may resume after the event, based only on its JSON."
   [{:keys [revision more]}]
   (boolean (and revision (not more))))
 
 (defn- poll
-  "One answer after a while, as events. That nothing else has happened is the last one."
+  "Makes one long-poll request, and returns its events. A successful response ends with a progress event."
   [url ms]
   (let [{:keys [status body]} (kv/exchange! "GET" (str url "&wait=" ms "ms") {})]
     (case (int status)
@@ -66,8 +67,8 @@
       [])))
 
 (defn watch
-  "The events of a watch that goes on behind a revision, or begins anew if that is nil. A stream begins with the present keys
-  then; one answer begins now."
+  "Returns the events of a watch that resumes after the revision `after`. If that is nil, a stream starts with the current
+  keys, and a long poll starts at the current revision."
   [server selectors after form {:keys [ms] :as until}]
   (let [url (str server "/v1/watch?" (str/join "&" selectors))
         from (when after (str "&from=" (inc after)))]

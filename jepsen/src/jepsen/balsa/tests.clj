@@ -1,5 +1,5 @@
 (ns jepsen.balsa.tests
-  "Tests by name: which workloads there are, and what a test is made of."
+  "Lists the workloads and test matrices, and builds tests from command-line options."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.string :as str]
@@ -33,7 +33,7 @@
            (java.time.format DateTimeFormatter)))
 
 (def workloads
-  "By name, what makes each workload out of the options."
+  "A map from each workload's name to the function that builds it from the options."
   (merge
    etcd/workloads
    {"append" append/workload
@@ -70,7 +70,7 @@
   (or (= "java" client-kind) (= "client-register" workload)))
 
 (defn- unfit
-  "Returns why a fault does not suit these options, or nil."
+  "Returns why a fault is incompatible with these options, or nil."
   [{:keys [etcd net nodes workload] :as opts} fault]
   (case fault
     (:all :operator) (when (or etcd (< nodes 3)) "needs at least three Balsa servers")
@@ -81,12 +81,12 @@
     nil))
 
 (defn unfit-fault
-  "Returns why one of the options' faults does not suit them, or nil."
+  "Returns why one of the requested faults is incompatible with the other options, or nil."
   [{:keys [nemesis] :as opts}]
   (some #(some->> (unfit opts %) (str "the fault " (name %) " ")) nemesis))
 
 (def fault-groups
-  "The names that stand for several faults, of which a run takes those that suit it."
+  "Names for groups of faults. A run uses those faults of a group that are compatible with its options."
   {:all (keys nemesis/faults), :operator [:backup :compact :transfer]})
 
 (defn with-groups-expanded
@@ -96,7 +96,7 @@
     (assoc opts :faults-name (map name (:nemesis opts)), :nemesis (distinct (mapcat expanded (:nemesis opts))))))
 
 (def main-matrix
-  "What test-main runs: the main workloads with the faults most likely to break them, and other options."
+  "The tests of test-main: the main workloads, each with the faults most likely to break it and any further options."
   [["register" [:partition]]
    ["register" [:brief-cuts] {:concurrency 24}]
    ["register" [:restart]]
@@ -115,7 +115,7 @@
    ["jetcd-lock" [:pause]]])
 
 (def matrix
-  "What test-all runs."
+  "The tests of test-all."
   (into main-matrix
         [["register" [:kill :pause]]
          ["register" [:clock]]
@@ -138,7 +138,7 @@
          ["jetcd-watch" [:quorum]]]))
 
 (def jetcd-matrix
-  "What test-jetcd runs."
+  "The tests of test-jetcd."
   (for [workload etcd/through-jetcd, nemesis [[:pause :partition] [:restart] [:quorum] [:kill-all]]]
     [workload nemesis]))
 
@@ -147,16 +147,16 @@
   ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
 
 (def recipe-matrix
-  "What test-recipes runs."
+  "The tests of test-recipes."
   (for [workload recipes, via ["direct" "proxy"]]
     [workload [:kill :pause :partition] {:via via}]))
 
 (def ^:private jar
-  "The server's."
+  "The path of the server's jar."
   (.getCanonicalPath (io/file "../kv-server/target/kv-server.jar")))
 
 (defn- shares-clients?
-  "Whether the threads of these options share Java clients."
+  "Returns whether, with these options, several threads share each Java client."
   [{:keys [client-kind workload]}]
   (and (= "java" client-kind) (some #{workload} key-workloads)))
 
@@ -167,14 +167,14 @@
     (shares-clients? opts) java-client/shared))
 
 (defn- with-limits
-  "Adds how much a key workload must achieve, and the extra time in which each of many faults can have its effect."
+  "Adds the minimum number of successes for a key workload, and enough extra time for every fault to take effect."
   [{:keys [faults rate time-limit workload] :as test}]
   (cond-> (update test :more-time #(max (or % evidence/more-time-max-s) (* 30 (count faults))))
     (some #{workload} (conj key-workloads "client-register"))
     (assoc :successes-min (quot (* time-limit (min rate 200)) 20))))
 
 (defn prepare
-  "A test out of the options: its workload, its nodes and a directory of its own."
+  "Builds a test from the options, with its workload, its nodes and a new directory for its results."
   [{:keys [workload nemesis faults-name nodes seed via] :as opts}]
   (let [opts (assoc opts
                     :jar (:jar opts jar)
@@ -190,12 +190,12 @@
            (select-keys opts [:more-time]))))
 
 (defn stored
-  "The test whose run has left this directory."
+  "Reconstructs the test of an earlier run from its directory."
   [dir]
   (let [test (edn/read-string (slurp (io/file dir "test.edn")))]
     (merge (workload-of test) test {:dir dir})))
 
 (defn analyze
-  "Judges the history that a run has left in its directory once more."
+  "Checks the stored history of an earlier run again."
   [dir]
   (core/analyze (stored dir) (history/read! (io/file dir "history.edn"))))

@@ -1,10 +1,10 @@
 (ns jepsen.balsa.timeline
-  "A history as a page: time goes down, each thread has a column."
+  "Renders a history as an HTML timeline: time runs downwards, and each thread has a column."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
 (def ^:private ops-max
-  "More than this no browser likes; the last ones are kept."
+  "The maximum number of operations to show, because browsers are slow with more. The latest ones are kept."
   5000)
 
 (def ^:private nanos-per-pixel 1000000)
@@ -17,12 +17,12 @@
        ".nemesis{background:#ddd}div:hover{overflow:visible;width:auto;z-index:1;border:1px solid}"))
 
 (defn- escape
-  "Text for HTML."
+  "Escapes text for HTML."
   [text]
   (str/escape (str text) {\< "&lt;", \> "&gt;", \& "&amp;", \" "&quot;"}))
 
 (defn- block
-  "One operation as a box from its invocation to its completion."
+  "Renders an operation as a box that extends from its invocation to its completion."
   [origin threads {:keys [process type f value error time invoked] :as op}]
   (let [start (:time invoked time)
         column (if (= :nemesis process) 0 (inc (mod process threads)))]
@@ -37,7 +37,7 @@
             (escape (pr-str value)))))
 
 (defn html
-  "The page."
+  "Returns the HTML page."
   [{:keys [threads]} history]
   (let [ops (->> (concat (history/completions history) (filter :done? (history/nemesis-ops history)))
                  (sort-by :index)

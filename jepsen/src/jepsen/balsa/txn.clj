@@ -1,6 +1,6 @@
 (ns jepsen.balsa.txn
-  "Transactions on several lists, as users write them: read, then write under the condition that nobody else has, and begin
-  again if somebody has. Judged by jepsen.balsa.lists."
+  "The transaction workload: optimistic transactions on several lists. Each reads its lists, writes on the condition that
+  they are unchanged, and retries on a conflict. Checked by jepsen.balsa.lists."
   (:require [jepsen.balsa.append :as append]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -13,8 +13,8 @@
 (def ^:private attempts-max 8)
 
 (defn- transaction
-  "The steps as one request. Lists that grow must be as they were read: by key, their text as :value and :modRevision. If one
-  is not, all of them are read again."
+  "Builds the transaction request for the steps. `seen` maps each key to append to, to the :value and :modRevision that were
+  read. If one of those keys has changed, the :else branch reads all of them again."
   [steps seen]
   {:if (for [[k {:keys [modRevision]}] seen] {:key k, :modRevision (or modRevision 0)})
    :then (for [[f k v] steps]
@@ -24,7 +24,7 @@
    :else (for [k (keys seen)] {:get {:key k}})})
 
 (defn- commit!
-  "Does the steps; returns them with what was read, or nil when others were always faster."
+  "Runs the steps as a transaction. Returns them with the values read, or nil if every attempt had a conflict."
   [server steps]
   (let [written (distinct (for [[f k] steps :when (= :append f)] k))
         found (fn [k] (let [{:keys [found mod-revision]} (kv/get server k)]
@@ -51,7 +51,8 @@
              (assoc op :type :fail :error :others-were-faster)))))
 
 (defn- some-steps
-  "Up to steps-max of them; each list grows once at most, as a transaction writes a key once."
+  "Returns up to steps-max random steps. Each list gets at most one append, because a transaction can write a key only
+  once."
   [elements]
   (reduce (fn [steps _]
             (let [k (append/key-after "t" @elements)]
@@ -61,7 +62,7 @@
           [] (range (random/between 1 steps-max))))
 
 (defn- generator
-  "Transactions, and now and then a read of one list that is none."
+  "Returns a generator of transactions, and occasional non-transactional reads of one list."
   [elements]
   (fn [_test _ctx]
     (if (zero? (random/below 5))
@@ -69,7 +70,7 @@
       {:f :txn, :value (some-steps elements)})))
 
 (defn workload
-  "At the end each list is read."
+  "Returns the workload. The final phase reads every list."
   [_opts]
   (let [elements (atom 0)]
     {:client (->TxnClient nil)

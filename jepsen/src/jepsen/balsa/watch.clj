@@ -1,6 +1,6 @@
 (ns jepsen.balsa.watch
-  "Watchers that are cut off again and again, at random or by a fault, and go on at another server behind what they were
-  told. Others write. Judged by jepsen.balsa.changes."
+  "The watch workload. While other clients write, watchers are repeatedly disconnected, at random or by a fault, and resume
+  at another server after the last revision that they received. Checked by jepsen.balsa.changes."
   (:require [jepsen.balsa.changes :as changes]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -15,20 +15,20 @@
 (def ^:private patience-ms 30000)
 
 (def ^:private native-selections
-  "What a watcher may want: some keys, or all of the store."
+  "The selector lists that watchers use. The empty list selects all keys."
   [["prefix=w0/"] ["prefix=w1/" "prefix=w2/"] ["prefix=w2/" "key=w0/1" "key=probe"] []])
 
 (defn steps
-  "Events, of a watch that begins anew or not, as what a client makes of them:
+  "Converts the events of a new or resumed watch to the steps that a client observes:
 
-    [:anew]               it knows nothing
-    [:state 58 {…}]       the keys that there are at revision 58, by name as [revision value]
-    [:changes 59 {…}]     what revision 59 has changed; a value is nil where a key was deleted
-    [:progress 60]        all up to revision 60 was told
-    [:compacted]          changes were lost
-    [:torn 61 {…}]        a revision that was not told to its end, though more was told
+    [:anew]               the watch starts without prior state
+    [:state 58 {…}]       the keys that exist at revision 58, as a map from key to [revision value]
+    [:changes 59 {…}]     the changes of revision 59; the value of a deleted key is nil
+    [:progress 60]        all changes up to revision 60 were delivered
+    [:compacted]          changes were lost to compaction
+    [:torn 61 {…}]        revision 61 was incomplete when later events arrived
 
-  What came behind the last whole event is left out, since a client that goes on is told it once more."
+  Events after the last :whole event are omitted, because a client receives them again when it resumes."
   [anew? initial? events]
   (loop [events events, part {}, listing? (and anew? initial?), steps (if anew? [[:anew]] [])]
     (if-let [[{:keys [type revision key value modRevision whole]} & events] (seq events)]
@@ -48,12 +48,12 @@
       steps)))
 
 (defn place
-  "Behind which revision a watcher goes on that has done these steps; nil when it begins anew."
+  "Returns the revision after which a watcher resumes following these steps, or nil if it must start over."
   [after steps]
   (reduce (fn [_ [_ revision]] revision) after steps))
 
 (defn- borrow!
-  "A watcher that nobody uses, the one with this id if there is one, or a new one."
+  "Reserves and returns a watcher: the one with this ID if an ID is given, otherwise an idle one or a new one."
   [test watchers id]
   (locking watchers
     (let [idle (remove :busy? (vals @watchers))
@@ -67,12 +67,12 @@
       watcher)))
 
 (defn- native-watch
-  "The events of a watch at a node, unless the test has a :watch function for another API."
+  "Returns the events of a watch on a node's native API. This is the default if the test has no :watch function."
   [test node & arguments]
   (apply stream/watch (db/url test node) arguments))
 
 (defn- listen!
-  "Has the watcher listen at another server than before, in one of three ways; it, with the :steps that it did."
+  "Connects the watcher to a different server, with a random one of the three watch forms. Returns it with its new :steps."
   [test {:keys [selectors after node] :as watcher} until]
   (let [node (random/one-of (remove #{node} (:nodes test)))
         form (random/one-of [:server-sent :lines :poll])
@@ -81,7 +81,7 @@
     (assoc watcher :node node, :after (place after done), :steps (into (:steps watcher []) done))))
 
 (defn- listen-to-the-end!
-  "Has the watcher listen until it was told everything that there is now; it, or as far as it came after a long time."
+  "Keeps watching until the watcher has reached the current revision. Returns the watcher, marked :behind? on a timeout."
   [test server watcher]
   (let [{:keys [revision]} (kv/get server "ready")
         end (+ (System/currentTimeMillis) patience-ms)]
@@ -91,7 +91,7 @@
         (recur (listen! test watcher {:ms 1000, :lines-max Long/MAX_VALUE}))))))
 
 (defn- watch!
-  "One watcher's next steps."
+  "Performs a :watch operation, and returns it with the steps that its watcher received."
   [test server watchers {{:keys [watcher to-the-end?]} :value, :as op}]
   (let [{:keys [id selectors] :as before} (borrow! test watchers watcher)
         {:keys [steps behind?] :as after} (if to-the-end?
@@ -123,7 +123,7 @@
       :watch (watch! test server watchers op))))
 
 (defn- generator
-  "Watchers, and writes of one key or of several at one revision."
+  "Returns a generator of watches, deletes, and writes of one key or of several keys at one revision."
   []
   (let [values (atom 0)
         some-key #(str (random/one-of prefixes) (random/below keys-per-prefix))]
@@ -135,7 +135,7 @@
         {:f :write, :value (vec (for [k (distinct (repeatedly 4 some-key))] [k (swap! values inc)]))}))))
 
 (defn workload
-  "At the end each watcher hears of all that it has not heard of yet."
+  "Returns the workload. In the final phase, each watcher catches up with all remaining changes."
   [_opts]
   (let [watchers (atom (sorted-map))]
     {:client (->WatchClient nil watchers)

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.library.faults
-  "The library's nemeses, with the records that jepsen.balsa.evidence needs."
+  "Wraps the Jepsen library's nemeses, and adds the records that jepsen.balsa.evidence needs."
   (:require [jepsen [control :as c] [db :as db] [generator :as gen] [nemesis :as nemesis]]
             [jepsen.balsa.db :as cluster]
             [jepsen.balsa.library.servers :as servers]
@@ -10,7 +10,8 @@
   #{:kill :pause :partition})
 
 (def ^:private peace
-  "After all faults, starts any server that has crashed, and waits until all are ready for the final reads."
+  "A nemesis package that runs after all faults: it starts any server that has crashed, and waits until all are ready for
+  the final reads."
   {:nemesis (reify
               nemesis/Nemesis
               (setup! [this _] this)
@@ -38,7 +39,7 @@
    :perf #{{:name "leader", :fs #{:leader}, :hidden? true}}})
 
 (defn- with-proof
-  "Adds its :fault to a completed step that begins one, and the nodes that it affected as :proof."
+  "If the completed step starts a fault, adds the :fault, and the affected nodes as :proof."
   [{:keys [f value] :as op}]
   (case f
     (:kill :pause) (assoc op :fault f :proof (filterv value (keys value)))
@@ -52,7 +53,8 @@
   (teardown! [_ test] (nemesis/teardown! wrapped test)))
 
 (defn package
-  "Returns the nemesis package. Of three nodes, the library's :minority-third has none, and its ring cuts every link."
+  "Returns the nemesis package. With three nodes, the library's :minority-third target selects no node, and its ring
+  partition cuts every link, so the first is never used and the second only with five nodes or more."
   [database {:keys [faults interval nodes]}]
   (let [processes {:targets [:one :primaries :primaries :majority :all]}
         options {:db database, :faults (set faults), :interval interval, :kill processes, :pause processes

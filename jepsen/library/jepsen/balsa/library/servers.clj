@@ -15,29 +15,29 @@
 (def ^:private logfile (str directory "/server.log"))
 
 (defn- peers
-  "The --peers of all nodes; their ids are n1, n2, … in the order of --nodes."
+  "Returns the value of --peers. The server IDs are n1, n2, … in the order of --nodes."
   [{:keys [nodes]}]
   (str/join "," (map-indexed #(str "n" (inc %1) "=" %2 ":9081") nodes)))
 
 (defn- signal!
-  "Sends a signal to the server of this node, by its pid: a pattern may match nothing."
+  "Sends a signal to this node's server. Uses the PID, because a process name pattern may match nothing."
   [signal]
   (c/su (c/exec :kill signal (str/trim (c/exec :cat pidfile)))))
 
 (defn- gone?
-  "Whether the server's process has ended."
+  "Returns whether the server's process has exited."
   []
   (= "gone" (c/su (c/exec :bash :-c (str "kill -0 $(cat " pidfile ") 2>/dev/null && echo alive || echo gone")))))
 
 (defn- log-crash!
-  "Appends an error to the server's log if it has exited without the nemesis."
+  "Appends an error to the server's log if the server has exited although the nemesis did not kill it."
   []
   (when (and (cu/exists? pidfile) (gone?))
     (c/su (c/exec :echo (str (java.time.Instant/now) " ERROR [jepsen] the server exited unexpectedly") :>> logfile)
           (c/exec :rm pidfile))))
 
 (defn await-ready!
-  "Until this server knows a leader: what clients ask before proves nothing."
+  "Waits until the server knows a leader. Client requests before that would test nothing."
   [url]
   (util/await-fn #(when (not= 200 (:status (kv/exchange! "GET" (str url "/readyz") {})))
                     (throw (ex-info "not ready" {})))
@@ -87,7 +87,7 @@
     [logfile]))
 
 (defn check-crashes
-  "Invalid if a downloaded log shows a failure. Throws if a log is missing, which the library reports as unknown."
+  "Returns invalid if a downloaded log shows a failure. Throws if a log is missing, which the library reports as unknown."
   [{:keys [nodes] :as test} _history]
   (crashes/verdict (for [node nodes, failure (FailureMonitor/inLog (slurp (store/path test node "server.log")) [])]
                      [node failure])))

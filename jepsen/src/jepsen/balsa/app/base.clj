@@ -1,11 +1,11 @@
 (ns jepsen.balsa.app.base
-  "What the applications share. An application uses the Java client in a process of its own, and takes commands from the
-  harness: see jepsen.balsa.program."
+  "Shared code of the test applications. Each application uses the Java client in a separate process, and receives commands
+  from the harness; see jepsen.balsa.program."
   (:require [clojure.edn :as edn])
   (:import (io.balsa.client BalsaClient BalsaException CallOption Consistency NotAppliedException)))
 
 (defn options
-  "Returns call options as the client's methods take them."
+  "Returns the call options as a Java array, for the client's varargs methods."
   ^"[Lio.balsa.client.CallOption;" [& chosen]
   (into-array CallOption chosen))
 
@@ -39,7 +39,8 @@
     .start))
 
 (defn disturbed
-  "Returns (f). With a fault, if f is still running :after-ms later, interrupts its thread or calls close!."
+  "Calls f on a new thread and returns its result. If a :fault is given and f is still running after :after-ms, interrupts
+  the thread or calls close!."
   [{:keys [fault after-ms]} close! f]
   (let [result (promise)
         thread (spawn! #(deliver result (f)))]

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.app.cacher
-  "An application that changes the keys under a prefix, and records the states that its CachedPrefix shows."
+  "A test application that modifies the keys under a prefix, and records the snapshots of its CachedPrefix."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base])
   (:import (io.balsa.client BalsaClient CachedPrefix CallOption Consistency KeyValue Txn TxnCondition TxnOperation)
@@ -10,12 +10,13 @@
 (def ^:private forever (Duration/ofDays 365))
 
 (defn- parse
-  "Returns the value of a key, or nil for nil."
+  "Parses the value of a KeyValue as EDN. Returns nil for nil."
   [item]
   (some-> item KeyValue/.valueText edn/read-string))
 
 (defn- view
-  "Returns a snapshot: its :items, its :manifest and that key's :revision, and the revision that the cache :claimed before."
+  "Returns a snapshot of the cache: its :items, its :manifest, the manifest key's :revision, and as :claimed the revision
+  that the cache reported just before the snapshot."
   [^CachedPrefix cache]
   (let [claimed (.revision cache)
         items (update-keys (into {} (.snapshot cache)) str)
@@ -26,7 +27,7 @@
      :items (into {} (for [[k item] (dissoc items manifest-key)] [(parse-long (subs k (count prefix))) (parse item)]))}))
 
 (defn- sample!
-  "Records a view, and returns it."
+  "Records a snapshot of the cache, and returns it."
   [{:keys [cache views]}]
   (locking views
     (peek (swap! views conj (view cache)))))
@@ -65,7 +66,8 @@
       {:type :fail, :error :conflict})))
 
 (defn- read!
-  "Waits for the revision. The response has the :views since the last read, beginning with that read's last one."
+  "Waits for the cache to reach the revision. Returns the :views recorded since the previous read, starting with that read's
+  last view."
   [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
   (let [reached (try
                   (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))
@@ -74,7 +76,7 @@
     {:type :ok, :awaited revision, :reached reached, :views (vec (dedupe (first (swap-vals! views (comp vector peek)))))}))
 
 (defn- respond!
-  "Runs a command under its fault, if it has one."
+  "Runs a command, and injects the fault that its argument specifies, if any."
   [state command argument]
   (let [{:keys [client] :as opened} (open! state)]
     (base/disturbed argument #(reconnect! state)

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.app.candidate
-  "Lets an application step through a LeaderElection, whose work runs in a callback."
+  "Wraps the callback API of LeaderElection, so that an application can drive an election one command at a time."
   (:require [jepsen.balsa.app.base :as base])
   (:import (io.balsa.client DistributedLock LeaderElection Leadership)
            (java.util.concurrent LinkedBlockingQueue TimeUnit)))
@@ -7,7 +7,8 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "The leader's work: publishes the term, and lasts until it is :finished. It records an interrupt and continues."
+  "Runs the leader's task: publishes the term, and blocks until it is :finished or the candidate withdraws. An interrupt is
+  recorded, but does not end the task."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)
@@ -30,7 +31,8 @@
   {:type :fail, :error error})
 
 (defn await-term!
-  "Returns the candidate's next term. Withdraws at the timeout, on an interrupt, or once the promise closed is delivered."
+  "Waits for the candidate's next term as leader, and returns it. Withdraws on timeout, on an interrupt, or when the promise
+  `closed` is delivered."
   [{:keys [^LinkedBlockingQueue terms] :as candidate} wait-ms closed]
   (try
     (loop [deadline (+ (System/nanoTime) (* 1000000 (long wait-ms)))]
@@ -45,7 +47,8 @@
       (withdraw! candidate :interrupted))))
 
 (defn resign!
-  "Has another thread call (close! election). Returns (clean-up), which runs after the interrupt, before the work returns."
+  "Calls (close! election) on another thread. Once that has interrupted the leader's task, and before the task returns,
+  calls clean-up and returns its result."
   [{:keys [interrupted finished], {:keys [election withdrawn]} :candidate} close! clean-up]
   (let [closing (base/spawn! #(close! election))]
     (deref interrupted)

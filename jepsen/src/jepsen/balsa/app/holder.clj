@@ -1,6 +1,6 @@
 (ns jepsen.balsa.app.holder
-  "An application that acquires a lock, leadership or a permit, writes under it, and releases it. Its state is an atom with
-  its settings, its :client, and the :grant that it acquired last."
+  "A test application that acquires a lock, leadership or a permit, writes while holding it, and releases it. Its state is
+  an atom with its settings, its :client, and its most recent :grant."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base]
             [jepsen.balsa.app.candidate :as candidate])
@@ -48,7 +48,7 @@
       :election (candidate/await-term! (or candidate (candidate/join! lock)) wait-ms closed))))
 
 (defn- take!
-  "Acquires. The response has the grant's :key, a fencing token or the key of a permit."
+  "Acquires a grant. The response identifies it by :key, which is a fencing token or the key of a permit."
   [state command]
   (let [before @state
         {:keys [lease] :as grant} (base/disturbed command #(reconnect! state)
@@ -61,7 +61,7 @@
       (seq observed) (assoc :observed observed))))
 
 (defn- guarded-write!
-  "Returns the revision of a write that depends on the lease, or nil if the servers rejected it."
+  "Makes a write that is conditional on the lease. Returns its revision, or nil if the servers rejected it."
   [^BalsaClient client lease]
   (if (instance? Permit lease)
     (let [key (Permit/.key lease)
@@ -70,27 +70,29 @@
           result (.commit client txn (base/options))]
       (when (.succeeded result)
         (.revision result)))
-    ;; By number: given the Held, the client would reject a late write without sending it.
+    ;; Pass the token as a number: given the Held object, the client would reject a late write without sending it.
     (let [fence (CallOption/fence (Held/.name lease) (Held/.fence lease))]
       (try
         (.modRevision (.put client "guarded" (str fence) (base/options fence)))
         (catch FenceLostException _ nil)))))
 
 (defn- write!
-  "Writes under the grant, alive or not. The response also has what the client said of the lease just before."
+  "Writes with the current grant, even if it has expired. The response includes the lease state that the client reported
+  just before the write."
   [{:keys [client], {:keys [^Lease lease]} :grant}]
   (merge {:alive? (.isAlive lease), :remaining (.toNanos (.remaining lease))}
          (base/outcome #(hash-map :type :ok, :revision (guarded-write! client lease)))))
 
 (defn- unreported-loss?
-  "Whether the lease is lost, but lost() does not complete or the leader's work is not interrupted."
+  "Returns whether the lease is lost without notification: lost() does not complete, or the leader's task is not
+  interrupted."
   [{:keys [^Lease lease interrupted]}]
   (and (not (.isAlive lease))
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
-  "Releases the grant, from an interrupted thread if :interrupt?. A leader stays a candidate if :stay?; otherwise it closes
-  the election, and makes a :last-write before its work returns."
+  "Releases the grant, from an interrupted thread if :interrupt? is set. With :stay?, a leader remains a candidate.
+  Otherwise it closes the election, and makes a :last-write before its task returns."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}

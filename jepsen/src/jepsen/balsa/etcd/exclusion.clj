@@ -5,11 +5,11 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
-  "With fewer holders that retried, or that abandoned a repeated call, a run is inconclusive."
+  "A run is inconclusive if fewer holders than this retried, or abandoned a repeated call."
   3)
 
 (defn- summary
-  "A holder, for the results."
+  "Returns the fields of a holder that the results show."
   [op]
   (select-keys op [:index :value :lease :abandoned :held]))
 
@@ -24,15 +24,17 @@
              ops)))
 
 (defn- exposed-in-etcd?
-  "Whether etcd 3.5 may have deleted the holder's key. It does so for a call that is abandoned while it waits for earlier
-  keys, even if the lock has been granted. Its Lock skips that wait if the key is first, but its Campaign never does."
+  "Returns whether etcd 3.5 may have deleted the holder's key. etcd does so when a call is abandoned while it waits for
+  earlier keys, even if the lock has been granted. Lock skips that wait if the key is first in the queue, but Campaign never
+  does."
   [workload ops {:keys [abandoned held] :as holder}]
   (if (= "jetcd-election" workload)
     (or (seq abandoned) (pos? (:repeated held)))
     (may-have-waited? ops holder)))
 
 (defn- pairs
-  "Each holder with each later one of the same name that began before it ended, and with the first that began after that."
+  "Returns pairs of holders of the same lock: each holder with every later one that overlaps it, and with the first that
+  does not."
   [holders]
   (for [same-name (vals (group-by :value holders))
         [holder & later] (take-while seq (iterate rest (sort-by (comp :from :held) same-name)))
@@ -41,8 +43,8 @@
     [holder other]))
 
 (defn checker
-  "One holder at a time, which keeps its key, and whose revision is above that of the previous holder. Against the real
-  etcd, holders that have lost their keys to its known fault are only counted, as :excused."
+  "Checks that there is one holder at a time, that it keeps its key, and that its revision exceeds the previous holder's.
+  Against the real etcd, holders that lost their keys to its known bug are only counted, as :excused."
   [{:keys [etcd workload]} history]
   (let [ops (filter #(= :hold (:f %)) (history/completions history))
         holders (filter :held ops)

@@ -1,5 +1,6 @@
 (ns jepsen.balsa.etcd.gateway
-  "The etcd port's JSON gateway. Results have the form of jepsen.balsa.kv and jepsen.balsa.stream, for their checkers."
+  "A client for the etcd port's JSON gateway. Its results have the same form as those of jepsen.balsa.kv and
+  jepsen.balsa.stream, so that the same checkers apply."
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
             [jepsen.balsa.kv :as kv]
@@ -8,22 +9,22 @@
            (java.util Base64)))
 
 (def ^:private not-applied
-  "The errors that promise that a write has no effect."
+  "The errors that guarantee that a write had no effect."
   #{"etcdserver: no leader" "etcdserver: too many requests" "etcdserver: not capable"
     "etcdserver: requested lease not found"})
 
 (defn- encode
-  "Text as base64."
+  "Encodes text as base64."
   [^String text]
   (.encodeToString (Base64/getEncoder) (.getBytes text "UTF-8")))
 
 (defn- decode
-  "Base64 as text."
+  "Decodes base64 to text."
   [^String base64]
   (String. (.decode (Base64/getDecoder) base64) "UTF-8"))
 
 (defn- number
-  "A 64-bit number, which the gateway writes as a string, and omits if it is 0."
+  "Parses a 64-bit number, which the gateway writes as a string, and omits if it is 0."
   [text]
   (if text (parse-long text) 0))
 
@@ -33,7 +34,7 @@
   (number (get-in response [:header :revision])))
 
 (defn- item
-  "A key-value pair with the field names of the native API."
+  "Converts an etcd key-value pair to the field names of the native API."
   [{:keys [key value version create_revision mod_revision]}]
   {:key (decode key), :value (some-> value decode), :version (number version)
    :createRevision (number create_revision), :modRevision (number mod_revision)})
@@ -61,7 +62,7 @@
     {:key (encode prefix), :range_end (encode (str (str/join (butlast prefix)) (char (inc (int (last prefix))))))}))
 
 (defn- txn!
-  "Runs a native transaction of gets and puts, with conditions on the mod revision."
+  "Runs a transaction given in the native API's form. Supports gets, puts, and conditions on the mod revision."
   [url {conditions :if, :keys [then else]}]
   (let [operation (fn [{:keys [get put]}]
                     (if get
@@ -78,13 +79,13 @@
   (some-> response :kvs first item))
 
 (defn- written
-  "The result of a put. etcd's response lacks the new version, which follows from the previous one."
+  "Returns the result of a put. etcd's response lacks the new version, so it is derived from the previous one."
   [at {:keys [prev_kv]}]
   (let [{:keys [version createRevision] :or {version 0, createRevision at}} (some-> prev_kv item)]
     {:revision at, :version (inc version), :create-revision createRevision, :mod-revision at}))
 
 (defn- put!
-  "A put, or a transaction if it has a condition."
+  "Writes a key, with a transaction if the write has a condition."
   [url {:keys [key value if-match if-none-match]}]
   (if (or if-match if-none-match)
     (let [{[result] :responses, :as response} (txn! url {:if [{:key key, :modRevision (or if-match 0)}]
@@ -114,7 +115,7 @@
             {:revision (revision response), :items (map item (:kvs response))})))
 
 (defn server
-  "A server for jepsen.balsa.kv."
+  "Returns a server function for jepsen.balsa.kv that makes its calls through the gateway."
   [url]
   (fn [call]
     (try
@@ -135,12 +136,13 @@
     (throw (ex-info "the lease has ended" {:type :fail, :error :lease-not-found}))))
 
 (defn- progress
-  "The event that says that all changes up to a revision were delivered."
+  "Returns a progress event, which states that all changes up to a revision were delivered."
   [at]
   {:type "progress", :revision at, :whole true})
 
 (defn events
-  "The events of a watch response. A client resumes after the last event's revision, so each response must end one."
+  "Converts a watch response to events. A client resumes after the last event's revision, so a response must contain only
+  complete revisions."
   [from-now? {:keys [created canceled compact_revision], changes :events, :as response}]
   (cond
     compact_revision [{:type "compacted"}]

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.etcd.holders
-  "etcd's Lock and Election services through jetcd. Each operation has a new lease, which outlasts it. It requests a lock
-  with short deadlines, retries at other servers, repeats the call while it holds the lock, and then releases it."
+  "Workloads for etcd's Lock and Election services, through jetcd. Each operation uses a new lease that outlasts it. It
+  requests a lock with short deadlines, retries at other servers, repeats the call while it holds the lock, and then
+  releases it."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.etcd.exclusion :as exclusion]
@@ -24,12 +25,12 @@
    :revision (fn [^LockResponse grant] (.getRevision (.getHeader grant)))
    :kept? (fn [servers ^LockResponse grant]
             (let [{:keys [result]} (jetcd/persist! servers #{} #(.get (.getKVClient ^Client %) (.getKey grant)))]
-              ;; A repeated call creates a deleted key again, at the end of the queue.
+              ;; A repeated call would recreate a deleted key at the end of the queue, so compare the create revision.
               (boolean (some #(<= (.getCreateRevision ^KeyValue %) (.getRevision (.getHeader grant)))
                              (.getKvs ^GetResponse result)))))})
 
 (def election
-  "The same for the Election service."
+  "The calls of the Election service, in the same form as `lock`."
   {:acquire (fn [^Client client election-name lease]
               (.campaign (.getElectionClient client) (jetcd/->bytes election-name) lease (jetcd/->bytes "candidate")))
    :release (fn [^Client client ^CampaignResponse grant] (.resign (.getElectionClient client) (.getLeader grant)))
@@ -59,7 +60,7 @@
   [{:keys [release revision kept?]} servers request {:keys [grant abandoned]}]
   (let [from (history/now)
         repeated (repeat-call! servers request)]
-    ;; An abandoned call may be at a paused server, and only arrive when that resumes.
+    ;; An abandoned call may be queued at a paused server, and take effect only when that server resumes.
     (Thread/sleep (long (random/below (if (and (seq abandoned) (zero? (random/below 8))) 3000 60))))
     (let [held {:from from, :revision (revision grant), :repeated repeated, :kept? (kept? servers grant), :to (history/now)}]
       (jetcd/call! servers #(release % grant))
@@ -85,7 +86,7 @@
   (close [_] (jetcd/close! servers)))
 
 (defn workload
-  "Clients that compete for a few names with this service."
+  "Returns a workload whose clients compete for a few locks or elections of the given service."
   [service _opts]
   {:client (->Holder service nil)
    :generator (fn [_test _ctx] {:f :hold, :value (random/one-of ["a" "b" "c" "d" "e"])})

@@ -10,24 +10,25 @@
            (org.slf4j LoggerFactory)))
 
 (def ^:private deadline-ms
-  "For calls that do not wait for other clients."
+  "The deadline for calls that do not wait for other clients."
   700)
 
 (def ^:private outage-ms-max 120000)
 
 (def ^:private logging
-  "Silences the reports of failed calls, which the history has. Refers to gRPC's logger, so that it keeps its level."
+  "Suppresses log messages about failed calls, which the history already records. Keeps a reference to gRPC's logger, which
+  would otherwise be garbage-collected and lose its level."
   (delay (.setLevel ^ch.qos.logback.classic.Logger (LoggerFactory/getLogger "io.etcd.jetcd")
                     ch.qos.logback.classic.Level/ERROR)
          (doto (Logger/getLogger "io.grpc") (.setLevel Level/WARNING))))
 
 (defn ->bytes
-  "Text as a key or value."
+  "Converts text to a jetcd key or value."
   ^ByteSequence [^String text]
   (ByteSequence/from text StandardCharsets/UTF_8))
 
 (defn ->text
-  "A key or value as text."
+  "Converts a jetcd key or value to text."
   [^ByteSequence data]
   (.toString data StandardCharsets/UTF_8))
 
@@ -44,7 +45,7 @@
   (.build (builder test (:nodes test))))
 
 (defn servers
-  "One client for each server, without retries of its own, for use by one thread. The first call goes to this node."
+  "Returns one client per server, with jetcd's retries disabled, for use by one thread. The first call goes to this node."
   [{:keys [nodes] :as test} node]
   (let [deadline (atom deadline-ms)
         interceptor (reify ClientInterceptor

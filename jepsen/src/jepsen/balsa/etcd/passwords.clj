@@ -1,6 +1,7 @@
 (ns jepsen.balsa.etcd.passwords
-  "The lock workload with a password, whose tokens expire within seconds. Each thread also holds a lock of its own for the
-  whole run, with a client that does nothing but renew the lease. jetcd never authenticates again for that stream."
+  "The jetcd lock workload with password authentication, whose tokens expire within seconds. Each thread also holds a
+  dedicated lock for the whole run, with a client that only renews the lease. jetcd never re-authenticates that keep-alive
+  stream."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -19,7 +20,7 @@
 (def ^:private token-s 2)
 
 (def ^:private ttl-s
-  "Longer than any fault, so that only rejected renewals make a lease expire."
+  "The lease TTL. It is longer than any fault, so that only rejected renewals make a lease expire."
   60)
 
 (defn- add-user!
@@ -33,7 +34,7 @@
       (reset! user-added? true))))
 
 (defn- keep-lock!
-  "Acquires a lock and starts to renew it. The atom :renewal has a promise for the next renewal."
+  "Acquires a lock and starts renewing its lease. The :renewal atom holds a promise that the next renewal delivers."
   [test servers]
   (let [result! #(:result (jetcd/persist! servers #{} %))
         lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))
@@ -41,7 +42,7 @@
         renewer (jetcd/default-client test)
         renewal (atom (promise))
         errors (atom [])]
-    ;; Authenticate now, because jetcd gives up a lease whose first renewal takes five seconds.
+    ;; Authenticate now, because jetcd abandons a lease whose first renewal takes five seconds.
     @(.get (.getKVClient renewer) (.getKey ^LockResponse grant))
     (.keepAlive (.getLeaseClient renewer) lease
                 (reify StreamObserver
@@ -76,7 +77,7 @@
     (client/close! holder)))
 
 (defn checker
-  "Every long-held lock is still held and renewed at the end."
+  "Checks that every long-held lock is still held and renewed at the end."
   [_test history]
   (let [locks (keep #(when (= :inspect (:f %)) (:value %)) (history/completions history))]
     (checker/verdict (seq locks)
@@ -84,7 +85,7 @@
                      {:lock-lost (remove #(and (:renewed? %) (:kept? %)) locks)})))
 
 (defn workload
-  "The workload, on servers with authentication."
+  "Returns the workload, which enables authentication on the servers."
   [{:keys [concurrency server-args] :as opts}]
   (let [locks (holders/workload holders/lock opts)]
     (assoc locks

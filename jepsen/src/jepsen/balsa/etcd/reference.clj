@@ -1,5 +1,6 @@
 (ns jepsen.balsa.etcd.reference
-  "The real etcd in place of Balsa. A workload that passes against it demands nothing that etcd does not provide."
+  "Runs the real etcd in place of Balsa. If a workload passes against it, its checker requires no more than etcd
+  guarantees."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.etcd.gateway :as gateway]
@@ -34,5 +35,5 @@
       {:role (if (= leader (:member_id header)) "leader" "follower"), :term (parse-long raftTerm)})))
 
 (def system
-  "Replaces the defaults of jepsen.balsa.db."
+  "Overrides the defaults of jepsen.balsa.db."
   {:launch server, :status status, :probe-server gateway/server})

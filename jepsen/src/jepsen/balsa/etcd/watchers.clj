@@ -16,11 +16,11 @@
            (java.lang AutoCloseable)))
 
 (def ^:private catch-up-ms-max
-  "gRPC waits up to two minutes between connection attempts after a long outage."
+  "The catch-up timeout. After a long outage, gRPC waits up to two minutes between connection attempts."
   150000)
 
 (defn- entries
-  "The log entries for a response."
+  "Converts a watch response to entries for the watcher's log."
   [^WatchResponse response]
   (if (.isCreatedNotify response)
     [[:created (.getRevision (.getHeader response))]]
@@ -89,7 +89,7 @@
     (jetcd/close! servers)))
 
 (defn- skipped
-  "The revisions to which jetcd itself may have skipped. It resumes from the revision of the latest :created
+  "Returns the revisions to which jetcd itself may have skipped ahead. It resumes from the revision of the latest :created
   response, even if the stream broke before the older events arrived."
   [log]
   (for [[[kind at] [next-kind]] (partition 2 1 log)
@@ -116,8 +116,8 @@
            (found :wrong-values (remove (fn [[at value]] (= value (writes at))) events)))))
 
 (defn checker
-  "No watch ends, and each receives every write once and in order. If most servers are killed or restarted, the result is
-  inconclusive unless a watch has been resumed."
+  "Checks that no watch ends, and that each receives every write once and in order. If a majority of the servers is killed
+  or restarted, the result is inconclusive unless a watch was resumed."
   [{:keys [faults]} history]
   (let [ops (filter #(= :ok (:type %)) (history/completions history))
         polls (group-by :watcher (filter :watcher ops))
@@ -131,7 +131,7 @@
                      (apply merge-with concat (map #(examine writes %) polls)))))
 
 (defn workload
-  "Writes and polls, and at the end one poll for each client that waits for a last write."
+  "Returns a workload of writes and polls. In the final phase, each client polls until it has received one last write."
   [{:keys [concurrency]}]
   (let [values (atom 0)]
     {:client (map->Watcher {:ids (atom 0)})

@@ -19,10 +19,10 @@
   (str "http://" (:host (net/address (:net db) node)) ":" (etcd-ports node)))
 
 (def ^:private api
-  "Replaces the defaults of the native workloads."
+  "Overrides that make the native workloads use the etcd port."
   {:connect (fn [test node] (gateway/server (etcd-url test node)))
    :watch (fn [test node & arguments] (apply gateway/watch (etcd-url test node) arguments))
-   ;; The watches of one etcd stream are not ordered among each other, so each watcher has one range.
+   ;; Watches on one etcd stream are not ordered relative to each other, so each watcher uses a single range.
    :selections [["prefix=w0/"] ["prefix=w"] ["key=w0/1"] []]
    :leases (fn [test node]
              (let [url (etcd-url test node)]
@@ -54,11 +54,11 @@
   (sort (keys jetcd-workloads)))
 
 (def workloads
-  "By name, as in jepsen.balsa.tests."
+  "The etcd workloads by name, in the form of jepsen.balsa.tests/workloads."
   (update-vals (merge gateway-workloads jetcd-workloads {"jetcd-password-lock" passwords/workload}) with-ports))
 
 (def controls
-  "As in jepsen.balsa.controls."
+  "The controls for the etcd port, in the form of jepsen.balsa.controls/controls."
   [["the etcd port serves a linearizable Range as a stale read" "etcd-register" [:partition]]
    ["the etcd port releases a lock when a repeated call is abandoned" "jetcd-lock" [:pause]
     {:anomalies [:two-holders :released-without-unlock]}]
@@ -69,11 +69,11 @@
     {:anomalies [:lock-lost], :time-limit 20}]])
 
 (def ^:private careless-cleanup
-  "Any abandoned call deletes the key if its own write is the latest."
+  "A planted bug: any abandoned call deletes the key if its own write is the latest, even if it did not create the key."
   [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches
-  "The planted bugs of the controls."
+  "The patches for these controls, by bug name."
   {"the etcd port serves a linearizable Range as a stale read"
    [["etcd/kv/KvService.java"
      "request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE"

@@ -5,7 +5,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private detection-time
-  "Counts from a period's first successful write, because only writes reveal a disk fault."
+  "The time allowed for detecting a fault. It starts at a period's first successful write, because only writes reveal a disk
+  fault."
   (* 5 periods/second-nanos))
 
 (def ^:private wrong-time-max (* 5 periods/second-nanos))
@@ -19,7 +20,8 @@
    :hung-disk #{"stuck"}})
 
 (def ^:private health-without-fault
-  "On an overloaded machine, any server can be slow, lag, or miss the deadline of a health check."
+  "The acceptable health of a server without a fault. On an overloaded machine, any server can be slow, lag, or miss the
+  deadline of a health check."
   #{"up" "slow" "behind" "unknown"})
 
 (defn- expectations
@@ -34,13 +36,13 @@
                  [node (if (seq causes) (set (mapcat health-by-fault causes)) health-without-fault)])))))
 
 (defn- lasting?
-  "Returns whether these consecutive reports would be a violation if they were all wrong."
+  "Returns whether these consecutive reports are numerous enough, and span enough time, to be a violation if all are wrong."
   [reports]
   (and (<= reports-min (count reports))
        (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
 
 (defn- with-evidence
-  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if it cannot be judged."
+  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if it cannot be checked."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))
@@ -66,7 +68,8 @@
            :expected acceptable :reported (frequencies (map health run)))))
 
 (defn checker
-  "Fails if a server's reported health stayed wrong for too long. Is unknown if a disk fault was never judged."
+  "Fails if a server's reported health stayed wrong for too long. Returns :unknown if a kind of disk fault was never
+  checked."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))

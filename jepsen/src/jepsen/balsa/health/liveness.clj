@@ -5,7 +5,7 @@
             [jepsen.balsa.health.periods :as periods]))
 
 (def ^:private outage-max
-  "Replacing a leader usually takes about a tenth of this time."
+  "The longest acceptable outage. Replacing a leader usually takes about a tenth of this time."
   (* 10 periods/second-nanos))
 
 (defn- too-long?
@@ -14,7 +14,7 @@
   (< outage-max (- end start)))
 
 (defn- healthy-spans
-  "Joins consecutive periods for as long as the same majority stays healthy, so that short faults are judged too."
+  "Joins consecutive periods for as long as the same majority stays healthy, so that short faults are checked too."
   [all]
   (->> all
        (reduce (fn [spans {:keys [end epoch] :as period}]
@@ -40,7 +40,8 @@
   (filter #(and (:patient? %) (< start (:time (:invoked %))) (< (:time %) end)) probes))
 
 (defn checker
-  "Fails if no probe succeeded for too long although a majority was healthy. Is unknown if a disk fault was never judged."
+  "Fails if no probe succeeded for too long although a majority was healthy. Returns :unknown if a kind of disk fault was
+  never checked."
   [test history]
   (let [probes (periods/probes history)
         all (periods/periods test history)

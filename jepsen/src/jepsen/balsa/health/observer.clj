@@ -66,7 +66,7 @@
            parse-long))
 
 (defn- poll!
-  "Records a node's health reports, and on request its number of batches, until the run ends."
+  "Records a node's health reports until the run ends, and also its number of batches if the test has :count-batches?."
   [{:keys [count-batches? history] :as test} node running?]
   (while (running?)
     (let [pid (when (db/alive? test node) (.pid (db/process test node)))]
@@ -94,7 +94,8 @@
           (recur (record-leader! test term (db/leader-status test))))))))
 
 (defn- detect-stalls!
-  "Sleeps and flushes a file in turn, and records when that takes too long. The servers share this CPU and disk."
+  "Detects stalls of the machine: repeatedly sleeps and flushes a file, and records when that takes too long. The servers
+  share this CPU and disk."
   [{:keys [dir history]} running?]
   (with-open [out (FileOutputStream. (io/file dir "data" "stall-detector"))]
     (loop [since (history/now)]

@@ -13,7 +13,7 @@
 (def second-nanos 1000000000)
 
 (def ^:private simple-steps
-  "The steps whose entire effect shows in the state after them. A rolling restart, for example, is not one."
+  "The nemesis steps whose effect is fully described by the state after them. This excludes a rolling restart, for example."
   #{:kill :start :pause :resume :start-partition :stop-partition :turn-clocks :correct-clocks :transfer-leadership
     :slow-down-disks :speed-up-disks :hang-disks :release-disks})
 
@@ -50,7 +50,8 @@
                            machine-stall))))
 
 (defn- certain?
-  "Returns whether a state can be judged. Cuts are unreliable if servers rejoin, because those bypass the proxies."
+  "Returns whether a state is certain enough to check. Proxy partitions are unreliable if servers rejoin, because those
+  bypass the proxies."
   [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
   (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
@@ -84,7 +85,7 @@
        set))
 
 (defn coverage
-  "Counts the judged periods :by-fault, and lists the test's disk faults that are in none of them as :not-judged."
+  "Counts the checked periods :by-fault, and lists the test's disk faults that occur in none of them as :not-judged."
   [test judged]
   (let [by-fault (frequencies (mapcat (fn [{:keys [cuts faults]}]
                                         (into (if (seq cuts) #{:partition} #{}) cat (vals faults)))

@@ -27,7 +27,7 @@
     (take (inc (quot (count pages) 4)) (random/shuffled pages))))
 
 (defn damage!
-  "Changes a file in this way."
+  "Applies this kind of damage to a file."
   [^File file kind]
   (if (= :deleted kind)
     (io/delete-file file)
@@ -59,7 +59,7 @@
       (catch ExceptionInfo _ nil))))
 
 (defn- await-repair
-  "Waits until all servers are current, and deletes the quarantined stores as an operator would. Returns the proof."
+  "Waits until all servers have caught up, and deletes the quarantined stores as an operator would. Returns the proof."
   [{:keys [db] :as test} nodes]
   (run! #(db/status-soon test %) nodes)
   (let [index (db/await! test "a write" #(index-of-new-write test))]

@@ -6,7 +6,7 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private delays-ms
-  "All exceed 100 ms, from which a server must be reported as slow whatever the speed of the others."
+  "The flush delays. All exceed 100 ms, above which a server must be reported as slow regardless of the others' speed."
   [400 250 150])
 
 (def ^:private proof-attempts 40)
@@ -27,7 +27,7 @@
         (take proof-attempts (cycle nodes))))
 
 (defn- heal!
-  "Heals the disks that have the operation's fault."
+  "Restores the disks that are affected by the operation's fault."
   [test op]
   (doseq [[node fault] (flushes/impaired test) :when (= fault (:fault op))]
     (flushes/heal! test node))

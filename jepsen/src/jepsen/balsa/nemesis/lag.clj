@@ -1,13 +1,13 @@
 (ns jepsen.balsa.nemesis.lag
-  "A fault that tempts the cluster to elect an outdated server: a follower misses some writes, and is then the first to start
-  after all servers were killed. The others forget which entries were committed since their last checkpoint, so only the
-  election restriction protects those."
+  "A fault that gives an outdated server the best chance to be elected: a follower misses some writes, and is then the first
+  to start after all servers were killed. The others forget which entries were committed since their last checkpoint, so
+  only Raft's election restriction protects those entries."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
 (def ^:private lag-ms
-  "Short, so that a checkpoint rarely includes the missed writes."
+  "How long the follower misses writes. This is short, so that a checkpoint rarely includes them."
   150)
 
 (defmethod nemesis/invoke! :restart-lagging-first [{:keys [nodes] :as test} op]

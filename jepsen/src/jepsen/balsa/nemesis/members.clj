@@ -1,25 +1,25 @@
 (ns jepsen.balsa.nemesis.members
-  "Faults that change who belongs to the cluster: a server is removed and comes back with nothing, or loses its disk."
+  "Membership faults: a server is removed and rejoins without data, or loses its disk."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.launch :as launch]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
 (defn- member
-  "What the cluster says of a node, or nil."
+  "Returns the node's entry in the leader's member list, or nil."
   [test node]
   (first (filter #(= node (:id %)) (db/members test))))
 
 (defn current?
-  "Whether every node votes and has the log up to this index."
+  "Returns whether every node is a voter and has replicated the log up to this index."
   [test index]
   (let [members (db/members test)]
     (and (= (count members) (count (:nodes test)))
          (every? #(and (= "voter" (:role %)) (<= index (:matchIndex % 0))) members))))
 
 (defn becomes-whole?
-  "Whether every node gets the leader's current log within 15 s, which allows for a server that is still starting. Only then
-  may one lose its disk."
+  "Returns whether every node catches up with the leader's current log within 15 s, which allows for a server that is still
+  starting. Only then is it safe for a node to lose its disk."
   [test]
   (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
@@ -29,7 +29,8 @@
                  (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
-  "Waits until the node votes with a new disk, and returns the proof. Calls absent! while it is not listed."
+  "Waits until the node is a voter with a new data directory, and returns the proof. Calls absent! while it is not a
+  member."
   [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]
@@ -40,7 +41,7 @@
                   {node :votes-again}))))
 
 (defn- removed?
-  "Whether one leader has committed a log in which the node is no member."
+  "Returns whether the node's removal is committed: a leader does not list it, and commits its log within the same term."
   [test node]
   (let [{:keys [term]} (db/leader-status test)
         members (db/members test)]
@@ -59,7 +60,7 @@
   (db/sync! test node))
 
 (defn- begin-replacement!
-  "Marks the node as away. No other node loses its disk until this one votes again."
+  "Marks the node as :away. No other node loses its disk until this one is a voter again."
   [{:keys [db]} reason node disk]
   (reset! (:replacing? db) true)
   (swap! (:away db) assoc reason [node disk]))

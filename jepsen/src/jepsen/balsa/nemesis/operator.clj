@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis.operator
-  "An operator's routine work, which runs beside all faults and often fails because of them."
+  "Routine operator tasks (backup and compaction), which run concurrently with all faults and often fail because of them."
   (:require [jepsen.balsa.backup :as backup]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
@@ -9,7 +9,8 @@
   (:import (clojure.lang ExceptionInfo)))
 
 (defn- at-any-node
-  "Returns the step that awaits (f URL) for a random node. A failed request leaves it without a proof."
+  "Returns the step with an :await function that calls f with a random node's URL. If the request fails, the step has no
+  proof."
   [test op f]
   (let [node (random/one-of (:nodes test))]
     (assoc op :value node :await #(try

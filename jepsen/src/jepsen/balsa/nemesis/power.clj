@@ -8,7 +8,7 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private stall-ms
-  "After a flush of this duration, a server flushes in the background, and so can get ahead of its disk."
+  "After a flush that takes this long, a server flushes in the background, and so can get ahead of its disk."
   60)
 
 (defn- some-of
@@ -17,10 +17,11 @@
   (vec (sort (take (random/between 1 (count nodes)) (random/shuffled nodes)))))
 
 (defn- cut!
-  "Cuts the power of the nodes, and restores that of their disks. Returns the nodes whose disks certainly failed."
+  "Cuts the power of the nodes' disks, kills the servers, and restores the disks. Returns the nodes whose disks are
+  confirmed to have failed."
   [test nodes]
   (let [disks (select-keys (:disks test) nodes)
-        ;; Unlike in a real power cut, the servers briefly outlive their disks.
+        ;; Unlike in a real power cut, the servers keep running briefly after their disks fail.
         dark (crashes/ignoring test nodes (fn []
                                             (swap! (get-in test [:db :down]) into nodes)
                                             (let [dark (disk/cut-power! disks)]
@@ -34,7 +35,7 @@
     (assoc op :value victims :proof (zipmap (cut! test victims) (repeat :nothing-written)))))
 
 (defn- hold!
-  "Blocks the flushes of the nodes for a moment, while the clients write. Returns the nodes that wait in one."
+  "Blocks the nodes' flushes for a moment, while the clients write. Returns the nodes that are blocked in a flush."
   [test nodes]
   (run! #(flushes/delay! test % stall-ms) nodes)
   (Thread/sleep (long (* 5 stall-ms)))
@@ -42,8 +43,8 @@
   (Thread/sleep (long (random/between 100 400)))
   (filterv #(flushes/blocked? (.pid (db/process test %))) nodes))
 
-;; In the worst case, the held disks are those of a majority with the leader, and that majority returns first. It lacks
-;; every write of that moment, so none may have been acknowledged.
+;; In the worst case, the blocked disks belong to a majority that includes the leader, and that majority restarts first. It
+;; has lost every write from the blocked period, so acknowledging any of those would be a bug.
 (defmethod nemesis/invoke! :cut-power-of-held-disks [{:keys [nodes] :as test} {:keys [round] :as op}]
   (if-let [leader (db/leader-soon test)]
     (let [majority (vec (take (inc (quot (count nodes) 2)) (cons leader (random/shuffled (remove #{leader} nodes)))))

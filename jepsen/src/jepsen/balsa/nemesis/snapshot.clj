@@ -8,7 +8,7 @@
 (def ^:private timeout-ms 120000)
 
 (defn- within-timeout
-  "Returns the first result of (f), or nil if another fault prevents one for too long."
+  "Polls (f) until it returns a truthy value, and returns that. Returns nil on timeout, which another fault can cause."
   [f]
   (let [deadline (+ (System/currentTimeMillis) timeout-ms)]
     (loop []
@@ -18,14 +18,15 @@
             (recur))))))
 
 (defn- await-compaction
-  "Waits until the leader's log starts after its current end. Returns nil, because this is no proof yet."
+  "Waits until the leader has compacted its log beyond the current last entry. Returns nil, because that does not yet prove
+  that a snapshot was installed."
   [test]
   (when-let [end (within-timeout #(:lastLogIndex (db/leader-status test)))]
     (within-timeout #(< (inc end) (:firstLogIndex (db/leader-status test) 0))))
   nil)
 
 (defn- installed-snapshot?
-  "Whether the node's metrics count a snapshot since its start."
+  "Returns whether the node's metrics show that it has installed a snapshot since it started."
   [test node]
   (some #(re-matches #"balsa_snapshots_installed_seconds_count [1-9].*" %)
         (stream/lines (str (db/url test node) "/metrics") {} {:ms 10000, :lines-max Long/MAX_VALUE})))

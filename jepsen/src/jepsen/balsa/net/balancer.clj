@@ -20,13 +20,13 @@
   (apply swap! sockets disj closing))
 
 (defn- lost?
-  "Decides at random whether to lose a response, and counts it."
+  "Decides at random whether to drop a response, and counts the dropped ones."
   [{:keys [loss lost]}]
   (and (< (rand) @loss) (swap! lost inc)))
 
 (defn- pump!
-  "Copies one direction of a connection, and closes it at the first data that is (lose?). During a cut, data and the end of
-  the stream wait."
+  "Copies one direction of a connection. If (lose?) is true for a chunk, closes the connection instead of forwarding it.
+  During a cut, both data and the end of the stream are held back."
   [{:keys [healed] :as balancer} ^Socket from ^Socket to lose?]
   (try
     (.setTcpNoDelay to true)
@@ -75,7 +75,7 @@
     balancer))
 
 (defn lose-responses!
-  "From now on, closes the connection in place of this share of the responses. Returns how many were lost so far."
+  "From now on, drops this fraction of the responses by closing their connections. Returns how many were dropped so far."
   [{:keys [loss lost]} share]
   (reset! loss share)
   @lost)

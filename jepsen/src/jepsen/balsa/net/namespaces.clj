@@ -1,6 +1,6 @@
 (ns jepsen.balsa.net.namespaces
-  "A network with root: each node has a network namespace, and packets of a cut link vanish, as in a real partition.
-  jepsen/run starts all of it in a namespace of its own, so nothing here touches the machine's network or outlives it."
+  "A network that requires root: each node has a network namespace, and a cut drops packets, as in a real partition.
+  jepsen/run starts the whole run in a private namespace, so nothing here affects the host network or outlives the run."
   (:require [clojure.java.shell :as shell]
             [clojure.string :as str]
             [jepsen.balsa.net :as net]))
@@ -20,7 +20,7 @@
   (apply run-in-shell! "ip netns exec" node words))
 
 (defn- counted
-  "How many packets the rules of a node have dropped."
+  "Returns how many packets the node's nftables rules have dropped."
   [node]
   (transduce (map (comp parse-long second)) +
              (re-seq #"packets (\d+)" (in node "nft list table ip jepsen"))))
@@ -31,10 +31,10 @@
   (dialled [_ _ to]
     (let [{:keys [host raft]} (addresses to)]
       (str host ":" raft)))
-  ;; Not `ip netns exec`, whose copy of the mounts would keep the other servers' disks broken after a power cut.
+  ;; Avoids `ip netns exec`, whose copy of the mounts would prevent restoring the other servers' disks after a power cut.
   (command [_ node command] (concat ["nsenter" (str "--net=/run/netns/" node)] command))
 
-  ;; Where they arrive: a packet dropped where it is sent is an error that its sender sees.
+  ;; Drops packets at the receiver, because dropping them at the sender would report an error to the sender.
   (cut! [_ from to]
     (in to "nft add rule ip jepsen input ip saddr" (:host (addresses from)) "counter drop"))
   (heal! [_]
@@ -50,7 +50,7 @@
     (run-in-shell! "ip link delete bridge && umount /run/netns")))
 
 (defn- add-node!
-  "A namespace with one address, on the bridge to all others."
+  "Creates a node's namespace with one address, and connects it to the shared bridge."
   [node host]
   (run-in-shell! "ip netns add" node)
   (run-in-shell! "ip link add" (str "to-" node) "type veth peer name eth0 netns" node)
@@ -62,7 +62,7 @@
   (in node "nft 'add chain ip jepsen input { type filter hook input priority 0; }'"))
 
 (defn open
-  "A namespace for each node, and a bridge between them that the harness is on, too."
+  "Creates a namespace for each node, and a bridge that connects them to each other and to the harness."
   [nodes]
   (let [address (fn [i] {:host (str "10.0.0." (+ 11 i)), :http 8081, :raft 9081})
         addresses (into {} (map-indexed (fn [i node] [node (address i)])) nodes)]

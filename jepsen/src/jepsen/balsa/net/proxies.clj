@@ -1,6 +1,6 @@
 (ns jepsen.balsa.net.proxies
-  "A network without root: all nodes are on 127.0.0.1, and each link between two of them passes a proxy of the harness. A cut
-  one keeps its connections, open and silent."
+  "A network that does not require root: all nodes are on 127.0.0.1, and each link between two nodes goes through a proxy in
+  the harness. A cut link keeps its connections open, but forwards no data."
   (:require [jepsen.balsa.net :as net])
   (:import (io.balsa.process Ports TcpProxy TcpProxy$Direction)))
 
@@ -13,7 +13,7 @@
                         (.port ^TcpProxy (links [from to])))))
   (command [_ _ command] command)
 
-  ;; On connections that the sender has dialled, and on those that the receiver has.
+  ;; Blocks this direction both on connections that the sender opened and on those that the receiver opened.
   (cut! [_ from to]
     (.cut ^TcpProxy (links [from to]) TcpProxy$Direction/FORWARD)
     (.cut ^TcpProxy (links [to from]) TcpProxy$Direction/BACK))
@@ -24,7 +24,7 @@
   (close! [_] (run! TcpProxy/.close (vals links))))
 
 (defn open
-  "Free ports for the nodes, and a proxy for each ordered pair of them."
+  "Allocates free ports for the nodes, and starts a proxy for each ordered pair of nodes."
   [nodes]
   (let [addresses (into {} (for [node nodes] [node {:host "127.0.0.1", :http (Ports/free), :raft (Ports/free)}]))]
     (->Proxies addresses

@@ -55,7 +55,7 @@
       (assoc observation :expected expected))))
 
 (defn- apply-change
-  "Applies a watched change to a listing. Stops with a :problem if the change does not fit."
+  "Applies a watched change to a listing. Stops with a :problem if it is out of order or has the wrong previous value."
   [{:keys [state last-revision]} [revision key value previous :as change]]
   (cond
     (< revision last-revision) (reduced {:problem :out-of-order, :change change})
@@ -80,14 +80,14 @@
             (assoc :index index, :from from, :to to))))
 
 (defn- lost?
-  "Whether a read was rejected although the limits of history were never reached. A stale read may reach a server that has
-  not yet applied the command that turned history on."
+  "Returns whether a read was rejected for missing history, although no history limit was reached. A stale read is excused
+  if history is off, because its server may not yet have applied the command that turned it on."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))
 
 (defn enough
-  "Unknown until enough changes were replayed."
+  "Returns :unknown until enough changes were replayed."
   [_test history]
   (let [replayed (transduce (map (comp count :changes)) + (values-of history :replay))]
     {:valid? (if (<= replayed-min replayed) true :unknown)

@@ -16,7 +16,7 @@
 (def ^:private prefix "h/")
 (def ^:private key-count 12)
 (def ^:private page-size 4)
-(def ^:private span-max "The usual number of revisions in a replay, at most." 100)
+(def ^:private span-max "The maximum number of revisions in an ordinary replay." 100)
 (def ^:private setup-attempts 1800)
 
 (defn pad
@@ -140,7 +140,8 @@
         :replay (ok (replay next-server value))))))
 
 (defn- generator
-  "Writes of unique values, and reads and replays of recent and of old revisions that are known to exist."
+  "Returns a generator of writes with unique values, and of reads and replays at recent and old revisions that are known to
+  exist."
   [known]
   (let [values (atom 0)
         some-key #(str prefix (random/below key-count))
@@ -160,7 +161,7 @@
           {:f :write, :value {:writes (writes 1)}})))))
 
 (defn workload
-  "At the end, each server alone replays the complete history."
+  "Returns the workload. In the final phase, the complete history is replayed from each server individually."
   [{:keys [nodes]}]
   (let [known (atom nil)]
     {:client (->PastClient nil known)

@@ -2,7 +2,7 @@
   "Planted bugs of the Java client, for jepsen.balsa.controls.")
 
 (def controls
-  "Two for each recipe, one of them through the proxy. Each must cause one of its :anomalies. Leaked entries are detected in
+  "Two controls per recipe, one through the proxy. Each must cause one of its :anomalies. Leaked entries are detected in
   the final phases, so those runs have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
@@ -26,9 +26,9 @@
     {:anomalies [:inconsistent], :via "proxy"}]])
 
 (def patches
-  "Of the bugs that are not in io.balsa.bugs.BugZoo: by name, each as [file snippet replacement]."
+  "Patches for the bugs that are not in io.balsa.bugs.BugZoo, by bug name. Each is [file snippet replacement]."
   {"a failed renewal extends the lease"
-   ;; The first patch is harmless alone. Without it, a renewal fails only when the lease is already lost.
+   ;; The first patch is harmless on its own. Without it, a renewal would fail only after the lease is already lost.
    [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]
     ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 

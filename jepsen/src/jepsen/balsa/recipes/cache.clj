@@ -1,6 +1,7 @@
 (ns jepsen.balsa.recipes.cache
-  "The Java client's CachedPrefix. Each write changes a few keys and a manifest that lists all keys with their values. A view
-  of the cache is therefore a state that the store had only if it equals its own manifest, whichever writes succeeded."
+  "The workload for the Java client's CachedPrefix. Each write changes a few keys, and a manifest that lists all keys with
+  their values. A view of the cache is therefore consistent only if it matches its own manifest, regardless of which writes
+  succeeded."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -16,22 +17,23 @@
 (def ^:private key-count 16)
 
 (def ^:private catch-up-ms
-  "Long enough for a watch to give up a silent connection."
+  "The timeout for the final catch-up: long enough for a watch to abandon an unresponsive connection."
   75000)
 
 (def ^:private scheduled-faults
-  "During [:compacting :drop] the servers discard the changes that the cache has missed, so it must load all keys again."
+  "The application faults, in order. During [:compacting :drop], the servers discard the changes that the cache has missed,
+  so it must reload all keys."
   [[:compacting :drop] [:following :pause] [:waiting :interrupt] [:following :drop] [:waiting :close] [:following :kill]])
 
 (defn- compact!
-  "Overflows the servers' watch history."
+  "Forces a compaction of the servers' watch history by overflowing it with large writes."
   [server]
   (let [value (str/join (repeat 100000 "x"))]
     (dotimes [_ 15]
       (kv/request! server "PUT" "/v1/kv/filler" {:body value}))))
 
 (defn- miss-writes!
-  "Waits for a few writes of other clients; returns whether there were any."
+  "Waits one second, and returns whether other clients wrote meanwhile."
   [newest]
   (let [before @newest]
     (Thread/sleep 1000)
@@ -59,7 +61,7 @@
       :else (catch-up! (if last? catch-up-ms 500)))))
 
 (defn- write!
-  "Has the application write, and remembers the newest acknowledged revision."
+  "Tells the application to write, and records the newest acknowledged revision."
   [host newest {:keys [value] :as op}]
   (let [done (merge op (program/ask! (host/program! host) [:write (update value :fault second)]))]
     (swap! newest max (:revision done 0))
@@ -82,7 +84,7 @@
     (host/close! host)))
 
 (defn effective?
-  "Whether the operation's fault hit what it was aimed at."
+  "Returns whether the operation's fault had its intended effect."
   [{:keys [type error reached missed?], {[stage kind] :fault} :value}]
   (cond
     (= :writing stage) (= :interrupted error)
@@ -125,7 +127,7 @@
       :hangs (filter #(= :silent (:error %)) done)})))
 
 (defn- generator
-  "Reads, and writes that set two keys and delete two. Some writes are interrupted."
+  "Returns a generator of reads, and of writes that set two keys and delete two. Some writes are interrupted."
   []
   (let [ids (atom 0)]
     (fn [_test _ctx]

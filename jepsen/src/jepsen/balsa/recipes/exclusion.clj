@@ -1,13 +1,14 @@
 (ns jepsen.balsa.recipes.exclusion
-  "What locks, elections and semaphores all guarantee. A completed :hold has the :key of its grant, the times at which the
-  harness :asked for it, :got it and :gave it back, and its :writes. All times are from the harness's clock, and are used so
-  that a delay can hide a violation of safety but never fake one."
+  "Checks the guarantees that locks, elections and semaphores have in common. A completed :hold has the :key of its grant,
+  its :writes, and the times at which the grant was requested (:asked), acquired (:got) and released (:gave). All times are
+  from the harness's clock, and are compared so that a delay can hide a safety violation but never cause a false alarm."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.spans :as spans]))
 
 (def expiry-ms
-  "A lease that is not renewed is gone after this much time of service: at least twice the TTL of any workload."
+  "A lease that is not renewed must expire within this much time of cluster availability: at least twice any workload's
+  TTL."
   10000)
 
 (defn rejected?
@@ -16,7 +17,7 @@
   (and (= :ok type) (nil? revision)))
 
 (defn confirmed?
-  "Whether the client called the grant alive at some time after :got."
+  "Returns whether the client reported the grant as alive at some time after acquiring it."
   [{:keys [writes]}]
   (some :alive? writes))
 
@@ -26,8 +27,8 @@
   [got (reduce max got (map :asked (filter :alive? writes))) key])
 
 (defn- unnoticed?
-  "Whether a grant had ended that its client called alive just before. A client gives up after two thirds of the TTL; both
-  clocks may be off by a tenth."
+  "Returns whether a write was rejected just after the client had reported its grant as alive. A client considers a lease
+  lost after two thirds of the TTL, and both clocks may drift by 10%."
   [ttl-ms {:keys [alive? asked answered] :as write}]
   (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
 
@@ -38,8 +39,9 @@
     (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
 
 (defn- blocked?
-  "Whether a client failed, or waited for longer than a lease lasts after the last kill, not counting the time for which the
-  servers were :stalled. At the end, live clients hold their grants only briefly."
+  "Returns whether a client failed to acquire with an unexpected error, or waited longer than the lease expiry time after
+  the last kill. Time in which the servers were :stalled does not count. In the final phases, live clients hold their grants
+  only briefly."
   [tries {:keys [error asked got stalled] :or {stalled 0}}]
   (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
                 (or gave time))
@@ -48,8 +50,8 @@
         (< (* expiry-ms 1000000) (- got all-dead stalled)))))
 
 (defn check
-  "Checks a history. (anomalies {:tries :holds :looks}) adds those that are specific to the recipe. The result is unknown
-  unless a late write was rejected and the final looks succeeded."
+  "Checks a history. (anomalies {:tries :holds :looks}) returns the anomalies that are specific to the recipe. The result is
+  unknown unless a late write was rejected and the final :look reads succeeded."
   [{:keys [permits ttl-ms]} anomalies history]
   (let [{tries :hold, looks :look} (group-by :f (history/completions history))
         tries (concat tries (keep :again tries))

@@ -1,19 +1,20 @@
 (ns jepsen.balsa.recipes.faults
-  "Faults of applications, which happen while the nemesis breaks servers. A fault is [stage kind], such as [:holding :pause],
-  and is recorded as :fault in the operation's value."
+  "Faults of the test applications, which are injected concurrently with the server faults. A fault is [stage kind], such as
+  [:holding :pause], and is recorded as :fault in the operation's value."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]))
 
 (def ^:private gap-ns
-  "Between two scheduled faults."
+  "The pause between two scheduled faults."
   1500000000)
 
 (def more-time-s
-  "How much longer than asked a run may take on a slow machine, until each fault has had an effect."
+  "How long a run may exceed its time limit on a slow machine, until each fault has had an effect."
   360)
 
 (defn possible
-  "Returns those of the faults that the test can inject. Cutting an application off needs its balancer."
+  "Returns those of the faults that the test can inject. Disconnecting an application requires its load balancer (--via
+  proxy)."
   [{:keys [via]} faults]
   (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
 

@@ -1,10 +1,10 @@
 (ns jepsen.balsa.recipes.holding
-  "The workload of locks, elections and semaphores: applications acquire, write and release, and suffer faults while they
-  wait or hold. A holder that has lost its grant still writes.
+  "The shared workload for locks, elections and semaphores: applications acquire, write and release, with faults injected
+  while they wait or hold. A holder that has lost its grant still writes.
 
   A recipe is a map with the settings of jepsen.balsa.app.holder, the number of :clients, its :check, and two functions of a
-  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe has on the servers.
-  Its optional :read? decides from an operation's value whether to acquire for reading."
+  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe stores on the
+  servers. Its optional :read? decides from an operation's value whether to acquire for reading."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]
@@ -20,20 +20,20 @@
 (def ^:private long-wait-ms 60000)
 
 (def ^:private brief-faults
-  "Injected at random."
+  "The faults that are injected at random."
   [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
 
 (def ^:private slow-faults
-  "Injected one at a time, since each can block the other clients for a TTL."
+  "The faults that are injected one at a time, because each can block the other clients for a TTL."
   [[:holding :pause] [:holding :cut] [:holding :close]])
 
 (def ^:private later-faults
-  "Follow the slow faults if the run is long enough."
+  "The faults that follow slow-faults if the run is long enough."
   [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
 
 (defn- poll!
-  "Calls f until its result is done?, or any lease would have expired; returns the last result. Time spent in requests, or
-  after one that failed, does not count."
+  "Polls f until its result satisfies done?, or until any lease would have expired. Returns the last result. Time spent in
+  requests, or after a failed one, does not count."
   [f done?]
   (let [end (+ (System/currentTimeMillis) long-wait-ms)]
     (loop [left exclusion/expiry-ms]
@@ -48,7 +48,8 @@
               (recur (if result (- left poll-ms) left))))))))
 
 (defn- with-stalls
-  "Returns (f) with :stalled, the time that a bystander meanwhile spent waiting for the servers or the CPU."
+  "Returns (f) with :stalled, the time that an independent polling client meanwhile spent waiting for the servers or the
+  CPU."
   [{:keys [granted]} {:keys [server]} f]
   (let [start (history/now)
         done (promise)
@@ -60,7 +61,7 @@
     (assoc result :stalled (max 0 (- (history/now) start (* 1000000 @served-ms))))))
 
 (defn- take!
-  "Has the application acquire, under the fault if that is for waiters."
+  "Tells the application to acquire a grant, and injects the fault if its stage is :waiting."
   [{:keys [ttl-ms read?]} host app
    {:keys [wait-ms after-ms last?], [stage kind] :fault, :or {wait-ms 15000, after-ms 20}, :as value}]
   (let [asked (history/now)
@@ -76,14 +77,14 @@
     (assoc (program/answer! app) :asked asked :got (history/now))))
 
 (defn- start-write!
-  "Has the application write under its grant. Returns a delay of the result."
+  "Tells the application to write with its grant. Returns the result as a delay."
   [app]
   (let [asked (history/now)]
     (program/tell! app [:write])
     (delay (assoc (program/answer! app) :asked asked :answered (history/now)))))
 
 (defn- late-write!
-  "Isolates the holder until its grant has expired. It is told to write before it can hear from a server again."
+  "Isolates the holder until its grant has expired, and tells it to write before it can reach a server again."
   [{:keys [granted]} {:keys [server] :as host} app kind key]
   @(host/isolated host kind
                   (fn []
@@ -94,7 +95,8 @@
                       write))))
 
 (defn- use!
-  "Has the holder write, work or suffer its fault, write again, and release. Returns the grant with the results."
+  "Tells the holder to write, then waits or injects its fault, and tells it to write again and release. Returns the grant
+  with the results."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
         stay? (contains? #{:pause :cut :drop} kind)
@@ -114,7 +116,8 @@
            :writes (into [(assoc before :closed? closed?)] (map #(assoc % :closed? (or closed? (= :close kind)))) later))))
 
 (defn- hold!
-  "Acquires, uses and releases a grant. A holder that was isolated then acquires :again, a leader in the same election."
+  "Acquires, uses and releases a grant. A holder that was isolated then acquires another, recorded as :again. A leader does
+  so without leaving the election."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)
@@ -144,7 +147,7 @@
     (host/close! host)))
 
 (defn effective?
-  "Whether the operation's fault hit what it was aimed at."
+  "Returns whether the operation's fault had its intended effect."
   [{:keys [type error writes again], {[stage kind] :fault} :value}]
   (case stage
     :waiting (case kind
@@ -159,7 +162,7 @@
                     true))))
 
 (defn- generator
-  "Mostly holders, some impatient and some with a brief fault; sometimes a look at the grants."
+  "Generates mostly acquisitions, some with a short timeout or a brief fault, and sometimes a read of the current grants."
   [_test _ctx]
   (if (zero? (random/below 3))
     {:f :look, :value nil}
@@ -171,8 +174,9 @@
              :after-ms (random/one-of [0 2 10 40])}}))
 
 (defn- final-phases
-  "On a healthy cluster, waiters are interrupted or time out, and must leave nothing behind. Then the holders and all waiters
-  but one are killed, a second apart: the survivor must acquire, then everyone, and again nothing may remain."
+  "Returns the final phases, which run on a healthy cluster. First, waiters are interrupted or time out, and must leave no
+  entries. Then the holders and all waiters but one are killed, a second apart, and the survivor must acquire. Finally,
+  every client must acquire, and again no entries may remain."
   [{:keys [permits]} clients]
   (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value (assoc value :final? true)}))
         nothing-left (repeat clients {:f :look, :value :none})

@@ -5,8 +5,8 @@
             [jepsen.balsa.program :as program]))
 
 (defn open!
-  "Starts the application with one endpoint: the node, nginx, or a balancer for all nodes. At the first node its reads are
-  stale by default, which must make no difference to a recipe."
+  "Starts the application with one endpoint: the node, nginx, or a balancer for all nodes. The application of the first node
+  uses stale reads by default, which must not affect a recipe."
   [{:keys [nginx-url nodes via] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))

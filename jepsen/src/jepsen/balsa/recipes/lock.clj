@@ -7,7 +7,7 @@
 (def ^:private settings {:resource "job", :permits 1, :ttl-ms 3000, :clients 3})
 
 (defn holders
-  "Returns the fencing tokens of all locks that are held. A lock without a holder has no waiters."
+  "Returns the fencing tokens of all held locks. These are all the entries, because a lock without a holder has no waiters."
   [server]
   (mapv :fence (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))))
 
@@ -17,7 +17,8 @@
   (filter (fn [[a b]] (< (token b) (token a))) (partition 2 1 coll)))
 
 (defn anomalies
-  "Fencing tokens must not decrease: in the order of accepted writes, of holders, or of the calls of an onChange listener."
+  "Returns the places where fencing tokens decrease: in the order of accepted writes, of holders, or of onChange
+  notifications."
   [{:keys [tries holds]}]
   {:late-writes (decreases second (sort (for [{:keys [key writes]} holds, revision (keep :revision writes)] [revision key])))
    :token-decreased (decreases :key (sort-by :got (filter exclusion/confirmed? holds)))

@@ -10,11 +10,11 @@
             [jepsen.balsa.spans :as spans]))
 
 (def ^:private settings
-  "One holder is enough to block the others in the final phases."
+  "The recipe's settings. :permits is 1, because one holder is enough to block the others in the final phases."
   {:recipe :read-write-lock, :resource "index", :permits 1, :ttl-ms 5000, :clients 4})
 
 (defn- writer?
-  "Whether the key of a grant is that of a writer."
+  "Returns whether a grant's key belongs to a writer."
   [grant-key]
   (number? grant-key))
 
@@ -29,7 +29,8 @@
   (into (lock/holders server) (map :key) (:items (kv/page server "rwlocks/index/" 1000))))
 
 (defn- effects
-  "Returns the span of revisions in which a grant certainly existed, or nil. A writer's token is from before its wait."
+  "Returns the span of revisions in which a grant certainly existed, or nil. A writer's token is issued before it waits for
+  the readers, so only its writes count."
   [{:keys [key writes] :as hold}]
   (if (writer? key)
     (when-let [revisions (seq (keep :revision writes))]
@@ -42,7 +43,8 @@
   (spans/crowds 1 (map exclusion/certain-time (filter exclusion/confirmed? holds))))
 
 (defn- anomalies
-  "A writer must be alone, in both real-time and revision order, and its fencing token must be as that of a lock."
+  "Returns the anomalies. A writer must be exclusive in both real-time and revision order, and its fencing tokens must
+  increase as those of a lock do."
   [{:keys [holds]}]
   (assoc (lock/anomalies {:holds (filter (comp writer? :key) holds)})
          :writer-not-alone (filter #(some writer? %) (simultaneous holds))

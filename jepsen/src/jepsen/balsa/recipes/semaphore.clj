@@ -21,13 +21,13 @@
   (into (in-use server) (lock/holders server)))
 
 (defn effects
-  "Returns the span of revisions in which a permit certainly existed. Its key ends with the first one."
+  "Returns the span of revisions in which a permit certainly existed. The permit's key ends with the first of them."
   [{:keys [key writes]}]
   (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]
     [granted (reduce max granted (keep :revision writes)) key]))
 
 (defn- anomalies
-  "The store must never have more permits than the limit."
+  "Returns the cases in which the store had more permits in use than the limit."
   [{:keys [holds looks]}]
   {:too-many-in-use (filter #(< permits (count %)) (map :value looks))
    :too-many-effects (spans/crowds permits (map effects holds))})
