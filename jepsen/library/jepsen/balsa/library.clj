@@ -1,5 +1,5 @@
 (ns jepsen.balsa.library
-  "Runs the same workloads with the Jepsen library: over SSH, with its generators and nemeses, and with Knossos and Elle.
+  "Runs this suite's workloads over SSH with the Jepsen library, using the library's nemeses, Knossos and Elle. For example:
 
     lein run test --nodes n1,n2,n3,n4,n5 --workload register --time-limit 300"
   (:require [clojure.string :as str]
@@ -19,7 +19,8 @@
             [knossos.model :as model]))
 
 (def ^:private supported-workloads
-  "Excludes the workloads that need the etcd port or membership changes, which this mode lacks."
+  "The workloads that can run under the Jepsen library. This runner supports neither the etcd port nor membership changes, so
+  the etcd workloads and the member workload are excluded."
   (apply dissoc workloads "member" (keys etcd/workloads)))
 
 (def ^:private second-nanos 1000000000)
@@ -32,7 +33,7 @@
   (teardown! [_ _])
   (close! [_ _] (balsa/close! client)))
 
-;; Ends a generator once (conclusive? history) is true. Evaluates that at the time check-at, and then every five seconds.
+;; Ends a generator once (conclusive? history) is true. Checks first at the time check-at, then every five seconds.
 (defrecord UntilConclusive [conclusive? check-at history generator]
   gen/Generator
   (op [this test ctx]
@@ -47,7 +48,7 @@
                :generator (gen/update generator test ctx event))))))
 
 (defn- check-evidence
-  "Applies jepsen.balsa.evidence, which expects the :faults as the keys of a map."
+  "Runs the checker of jepsen.balsa.evidence, after converting the test's list of :faults to the map that it expects."
   [test history]
   (evidence/checker (update test :faults zipmap (repeat nil)) history))
 

@@ -48,9 +48,10 @@
     {:count (count sorted), :median-ms (nth sorted (quot (count sorted) 2)), :max-ms (peek sorted)}))
 
 (defn checker
-  "Returns the longest time without a success, from the start of the first probe to the end of the last. For each kind of
-  nemesis step, returns how long it took until a later write succeeded, and how often later writes were sent but none did.
-  The result is unknown without any success, and otherwise valid."
+  "Summarizes the probes. The result is :unknown if no probe succeeded, and otherwise valid. It contains:
+    :longest-gap-ms      the longest time without a success, from the start of the first probe to the end of the last
+    :served-again-after  for each kind of nemesis step, the time until a probe sent after the step succeeded
+    :not-served-again    for each kind of nemesis step, how often probes were sent afterwards but none succeeded"
   [_test history]
   (let [probes (filter #(= :probe (:f %)) (history/completions history))
         successes (filter #(= :ok (:type %)) probes)

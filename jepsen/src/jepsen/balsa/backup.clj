@@ -8,7 +8,7 @@
            (java.util.function BiConsumer)))
 
 (def ^:private timeout-ms
-  "A backup waits for a checkpoint, which starts immediately but can be slow under faults."
+  "The timeout for downloading a backup. It is long because a backup waits for a checkpoint, which can be slow under faults."
   10000)
 
 (defn- contents

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.bank
-  "The bank workload: transfers money between accounts. Each account is a key that starts at zero and has an overdraft
-  limit. In every atomic read of all accounts, the balances must sum to zero, and none may exceed the limit."
+  "The bank workload: transfers money between accounts. Each account is a key that starts at zero and has an overdraft limit.
+  In every atomic read of all accounts, the balances must sum to zero, and no account may be overdrawn beyond its limit."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]

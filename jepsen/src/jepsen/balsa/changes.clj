@@ -5,7 +5,7 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private told-min
-  "A run in which watchers received fewer revisions is inconclusive."
+  "The minimum number of revisions that the watchers must receive in total for a run to be conclusive."
   50)
 
 (defn- written
@@ -66,8 +66,8 @@
     [key {:seen-at seen-at, :newest newest}]))
 
 (defn- judge-step
-  "Returns the anomaly in a watcher's step, or nil. The watcher has received all changes up to the revision `after`. If that
-  is nil, it has just started, and must not start before the revision `known`."
+  "Returns the anomaly in a watcher's step, or nil. The watcher has received all changes up to the revision `after`. If
+  `after` is nil, the watcher has just started, and its first revision must be at least `known`."
   [{:keys [by-revision] :as happened} selectors after known [what revision part]]
   (let [missed (when after (wanted selectors (subseq by-revision > after < revision)))
         now (get by-revision revision)
@@ -97,7 +97,7 @@
                     {} steps))))
 
 (defn- known-before
-  "Returns a function from a time to the highest revision that any client had seen by then."
+  "Returns a function from a time to the highest revision that a successful call had returned before that time, or 0."
   [calls]
   (let [by-end (reduce (fn [by-end {:keys [end revision]}]
                          (assoc by-end end (max revision (if-let [[_ newest] (first (rseq by-end))] newest 0))))

@@ -49,8 +49,8 @@
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Returns :unknown unless each requested kind of fault was confirmed, no nemesis step failed, and the run was not cut
-  short. Returns invalid if a step itself found an anomaly."
+  "Checks the nemesis's steps. The result is invalid if a step found an anomaly. Otherwise, it is :unknown if a requested
+  kind of fault was never confirmed, a step failed, or the run ended prematurely."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

@@ -10,8 +10,8 @@
   (invoke! [client test op] "Performs the operation; returns it with :type :ok, :fail or :info."))
 
 (defn server
-  "Returns the server argument for jepsen.balsa.kv: the node's URL, unless the test has a :java client, runs nginx, or has a
-  :connect function for another API."
+  "Returns the server argument for jepsen.balsa.kv. In order of precedence, this is the test's :java client, its :nginx-url,
+  the result of its :connect function for another API, or the node's URL."
   [test node]
   (or (:java test) (:nginx-url test) ((:connect test db/url) test node)))
 

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.controls
   "Positive controls: runs with planted bugs in the server or client, which show that the tests can detect bugs. Most bugs
-  come from io.balsa.bugs and kv-server/faults. They are source patches, whose classes precede the jar on the class path."
+  come from io.balsa.bugs and kv-server/faults. A bug is planted by patching the sources, and putting the patched classes
+  before the jar on the class path."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.core :as core]
@@ -20,14 +21,14 @@
 (def ^:private test-max-s 100)
 
 (def ^:private search-max-s
-  "The time limit for detecting one bug. Faults are random, and the rarest bugs take about a minute to appear. The search
-  ends as soon as the bug is found."
+  "The time after which the search for one bug starts no further run. Faults are random, and the rarest bugs take about a
+  minute to appear. The search ends as soon as the bug is found."
   300)
 
 (def ^:private server-controls
   "Bugs in the server, mostly from io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug, each with the workload and
-  faults that must detect it. If the server has two safeguards, so that a bug shows only together with another, their names
-  are joined by a plus sign."
+  faults that must detect it. Where the server has two safeguards, a control needs two bugs to disable both, and joins their
+  names with a plus sign."
   [["a retry is applied again" "idempotency" []]
    ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
    ["the leader counts entries that it is still flushing" "register" [:power-held]]
@@ -36,7 +37,8 @@
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
-   ;; If a checkpoint includes the missed writes, the bug halts the other servers instead. Short runs allow more attempts.
+   ;; If a checkpoint includes the writes that the follower lacks, the bug halts the other servers instead of losing data.
+   ;; Short runs allow more attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -48,7 +50,7 @@
    ["a transaction checks only its last condition" "txn" []]
    ["a watch can resume in the middle of a revision" "watch" []]
    ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
-   ;; Watches get recent changes from memory. Only after a restart do they read them from the history.
+   ;; This control needs restarts: until a server restarts, it serves recent changes from memory, not from the history.
    ["a replay takes an omitted value from a newer record" "history" [:restart]]
    ["a former lock holder's fencing token is accepted" "lock" []]
    ["lease time includes the time between a server's terms as leader" "lease" [:pause]]
@@ -75,8 +77,9 @@
    [["server/StoreBackups.java" "return store.requestCheckpoint();" "return Math.min(1, store.requestCheckpoint());"]]})
 
 (def ^:private nginx-control
-  "The nginx control, which needs no patch: the register workload sends PUT requests without idempotency keys, as the Java
-  client of 0.5.0 does. Slow links keep more of them in flight when a server is killed."
+  "The control for duplicate writes: when a server dies, nginx retries a PUT at another server, so the write can be applied
+  twice. This needs no patch, because the register workload sends PUT requests without idempotency keys, as version 0.5.0 of
+  the Java client does. Slow links keep more requests in flight when a server is killed."
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
@@ -138,7 +141,8 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Returns whether the control's :found-by checker has failed, and has reported one of its :anomalies if any are specified."
+  "Returns whether the results show the control's bug: its :found-by checker (by default :workload) must have failed. If the
+  control lists :anomalies, that checker must also have reported one of them."
   [{:keys [anomalies found-by] :or {found-by :workload}} results]
   (let [result (found-by results)]
     (and (false? (:valid? result))
@@ -146,8 +150,8 @@
              (boolean (some #(some % (vals result)) anomalies))))))
 
 (defn- find!
-  "Runs tests with the planted bug until it is detected or the time limit expires. Prints the duration, and returns whether
-  the bug was detected. Also retries if the bug halts a server before the workload starts, as a broken invariant does."
+  "Repeats a test with the planted bug until the bug is detected or search-max-s has elapsed. Prints the duration, and
+  returns whether the bug was detected. A run in which the bug halts a server before the workload starts is also repeated."
   [opts [bug workload nemesis more]]
   (let [start (System/currentTimeMillis)
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]

@@ -107,8 +107,9 @@
                            test history))))
 
 (defn- running
-  "Returns a function that reports whether the run continues. It lasts for its time limit, and longer if it is still
-  inconclusive, as on a busy machine. It ends early if the test has an :over? function and (over? history) is true."
+  "Returns a function that reports whether the run continues. A run lasts for its :time-limit, and for up to :more-time
+  longer while it is inconclusive, as on a busy machine. A run ends early if the test has an :over? function and (over?
+  history) is true."
   [{:keys [time-limit more-time history over?] :or {more-time evidence/more-time-max-s, over? (constantly false)} :as test}]
   (let [start (System/currentTimeMillis)
         passed? #(< (+ start (* 1000 %)) (System/currentTimeMillis))
@@ -150,8 +151,9 @@
     processes))
 
 (defn- run-all!
-  "Runs all phases of the test. Returns why it ended early, or nil. The final operations come from :final-generator, or from
-  several :final-phases, each of which starts when all threads have finished the previous one."
+  "Runs all phases of the test. Returns the message of the ex-info that aborted the test, or nil. The final operations come
+  from :final-generator, or from several :final-phases, each of which starts when all threads have finished the previous
+  one."
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)

@@ -89,7 +89,7 @@
 
 (defn- shortest-circle
   "Returns the shortest cycle that starts with an edge of first-kind and continues with edges of the kinds in `others`, as
-  [node kind] pairs, or nil."
+  [node kind] pairs, or nil. Tries at most tries-max starting edges."
   [edges first-kind others]
   (let [edges (in-circles (filter (fn [[_ kind]] (or (= first-kind kind) (others kind))) edges))
         graph (group-by first (filter (comp others second) edges))]
@@ -107,8 +107,8 @@
                  nil))))
 
 (defn find-cycle
-  "Returns the most severe cycle, or nil. :anomaly is its name and :cycle its operations, each with the kind of its edge to
-  the next one as :then. The given edges connect operations."
+  "Returns the most severe cycle, or nil. Each given edge is [operation kind operation]. In the result, :anomaly is the name
+  of the anomaly, and :cycle lists the operations. Each operation has the kind of its outgoing edge as :then."
   [ops edges]
   (let [by-index (into {} (map (juxt :index identity)) ops)
         edges (in-circles (concat (clock-edges ops)

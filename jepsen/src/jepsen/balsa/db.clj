@@ -21,9 +21,13 @@
 (def ^:private patience-ms 180000)
 
 (defn cluster
-  "Returns the state of a cluster: its :net, and atoms for its :processes, the nodes that are :down (stopped on purpose),
-  :away (for example removed or wiped) or :corrupt, and the nemesis's counters (:counted) and :confirmed faults. The :room
-  semaphore allows two faults at a time."
+  "Returns the state of a cluster on this network. :room is a semaphore that allows two faults at a time. The atoms include:
+    :processes  a map from each node to its server process
+    :down       the set of nodes that were stopped on purpose
+    :away       a map from a reason, such as :wiped, to a vector that starts with the node that must stay down, if any
+    :corrupt    the set of nodes that may report a corrupt store
+    :counted    a map with the most recent readings of the nemesis's traffic counters
+    :confirmed  the set of faults that are known to have taken effect"
   [{:keys [nodes] :as test} net]
   (let [server (:launch test launch/initial)]
     {:net net
@@ -56,7 +60,7 @@
     (net/url (get-in test [:db :net]) node)))
 
 (defn client-url
-  "Returns the node's URL for the Java client: that of its relay if the test drops responses, and otherwise its own."
+  "Returns the node's URL for the Java client. If the test drops responses, this is the URL of the relay that drops them."
   [{:keys [relays] :as test} node]
   (get-in relays [node :url] (url test node)))
 
@@ -109,7 +113,7 @@
   "Returns the nodes whose processes have exited unexpectedly."
   [test]
   (let [down (get-in test [:db :down])]
-    ;; Another fault may start or kill the node between two of these checks.
+    ;; Reads :down twice, because another fault may start or kill the node between two of these checks.
     (remove #(or (@down %) (alive? test %) (@down %)) (:nodes test))))
 
 (defn- last-words
@@ -138,7 +142,7 @@
   (await! test "a leader" #(leader test)))
 
 (defn leader-soon
-  "Waits a few seconds for a leader; nil when there is none, as in a partition."
+  "Waits a few seconds for a leader, and returns its node name. Returns nil if there is none, as during a partition."
   [test]
   (some #(or (leader test) (Thread/sleep (long %))) (repeat 20 100)))
 
@@ -174,12 +178,12 @@
     (:members (:body (kv/answer-or-error #(kv/exchange! "GET" (str (url test node) "/v1/cluster") {}))))))
 
 (defn remove-member!
-  "Requests the node's removal. Returns nil without a confirmation, but the request may still take effect."
+  "Requests the node's removal. Returns nil if no server confirms the request, which may still take effect."
   [test node]
   (ask! test "DELETE" (str "/v1/cluster/members/" node) nil))
 
 (defn add-member!
-  "Requests the addition of a node that join! has started. Returns nil without a confirmation."
+  "Requests the addition of a node that join! has started. Returns nil if no server confirms the request."
   [test node]
   (let [raft (net/dialled (get-in test [:db :net]) node node)]
     (ask! test "POST" "/v1/cluster/members" (json/write-str {:id node, :raftAddress raft}))))

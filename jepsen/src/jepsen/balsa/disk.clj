@@ -1,6 +1,6 @@
 (ns jepsen.balsa.disk
-  "Disks with simulated power failures: each node has a file-backed file system that loses all unflushed data. They come
-  from kv-server/faults, and require root and one loop device per node."
+  "Disks with simulated power cuts. Each node has a file-backed file system that loses all unflushed data in a power cut. The
+  disks are implemented in kv-server/faults, and require root and one loop device per node."
   (:require [clojure.java.io :as io])
   (:import (io.balsa.tools.faults LoopDisk)
            (java.io File IOException)))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.evidence
-  "Decides whether a history has enough evidence to be called valid: its faults must have deposed a leader, and clients must
-  have been served afterwards. Further records never make a conclusive history inconclusive, so a run can stop as soon as it
-  is conclusive."
+  "Decides whether a history has enough evidence to be called valid: each kind of fault must have taken effect, the leader
+  must have changed if the faults can depose one, and clients must have been served afterwards. Further records never make a
+  conclusive history inconclusive, so a run can stop as soon as it is conclusive."
   (:require [jepsen.balsa.history :as history]))
 
 (def more-time-max-s
@@ -11,7 +11,8 @@
 (def ^:private successes-min 10)
 
 (defn- expects-leader-change?
-  "Returns whether one of the test's faults can depose a leader. Some can only if the other servers form a majority."
+  "Returns whether one of the test's faults can depose a leader. Pauses, partitions and hung disks can do so only with at
+  least three servers, because the other servers must form a majority."
   [{:keys [faults nodes]}]
   (some (cond-> #{:kill :kill-all :quorum :restart :transfer :power :power-held :lag}
           (< 2 (count nodes)) (conj :pause :stale-leader :partition :hung-disk))
@@ -37,8 +38,9 @@
       (seq stopped) (str "these operations never succeeded after the faults: " (vec stopped)))))
 
 (defn checker
-  "Counts successful operations, confirmed faults and leader changes. Operations must succeed after the first fault of each
-  kind and the first expected leader change. The :final? reads do not count for that."
+  "Counts successful operations, confirmed faults and leader changes, and returns :unknown if they are insufficient evidence.
+  Operations other than the :final? ones must succeed after the first fault of each kind, and after the first leader change
+  if one is expected."
   [test history]
   (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
         faults (filter (comp seq :proof) (history/nemesis-ops history))

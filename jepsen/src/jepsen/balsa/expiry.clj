@@ -1,7 +1,7 @@
 (ns jepsen.balsa.expiry
   "The lease expiry workload. Each key has a TTL and belongs to one client, which renews its lease and reads the key for a
-  while, and then stops. No key may expire earlier than one TTL after its last acknowledged renewal was sent, and every key
-  must expire eventually."
+  while, and then stops. No key may expire earlier than one TTL after its last acknowledged renewal was sent, less a
+  tolerance for clock drift. Every key must expire eventually."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]

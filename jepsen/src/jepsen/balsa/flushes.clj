@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. That requires a C compiler, so only runs for which
-  `needed?` is true use it."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. SlowDisk requires a C compiler, so a run uses it only
+  if `needed?` is true."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)

@@ -35,7 +35,7 @@
   (remove (comp #{:nemesis :observer} :process) history))
 
 (defn observations
-  "Returns the records of jepsen.balsa.health.observer."
+  "Returns the records of the :observer process, which come from jepsen.balsa.health.observer and jepsen.balsa.crashes."
   [history]
   (filter #(= :observer (:process %)) history))
 

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.idempotency
   "The idempotency workload: sends each write to several servers with the same Idempotency-Key, as if its responses had been
-  lost. Each write must take effect once, and every retry must get the same response."
+  lost. Each write must take effect once, and all of its successful responses must agree."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -51,7 +51,7 @@
                  error (assoc :error error))))))
 
 (defn check-answers
-  "Checks that all successful responses to the same write are equal."
+  "Checks that all successful responses to the same write report the same version and mod revision."
   [_test history]
   (let [answers (for [{:keys [answers] :as op} (history/completions history)
                       :let [known (filter #(= :ok (:type %)) answers)]

@@ -133,8 +133,8 @@
         (some-> (:balancer shared) balancer/close!)))))
 
 (defn check-batches
-  "Counts the batches that the servers reported. Returns :unknown if there were too few although enough threads shared a
-  client for gets or puts. The client batches no other calls."
+  "Counts the batches that the servers reported, and returns :unknown if batches were expected but too few were served. They
+  are expected if enough threads share a client and the workload makes gets or puts, the only calls that the client batches."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
         batches (reduce + (map (comp :value peek) (vals by-process)))

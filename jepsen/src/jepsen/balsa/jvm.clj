@@ -14,7 +14,8 @@
    "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
 
 (def ^:private class-archive
-  "JVM flags for the server's class archive, if jepsen/run found one. It needs the jar first on the class path."
+  "JVM flags for the server's class archive, if jepsen/run found one. The archive works only if the jar is first on the class
+  path."
   (when-let [file (System/getProperty "balsa.classArchive")]
     [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
 

@@ -26,8 +26,9 @@
     (io/file dir "data" node)))
 
 (defn- advertisement!
-  "Returns the arguments with which the server at this address advertises its relay. Behind a proxy, it advertises a URL at
-  which nothing listens."
+  "Returns the --advertise-http arguments for the server at this address, or nil if it needs none. Behind a proxy or nginx,
+  the server advertises an unused port, so that clients cannot bypass the proxy. Otherwise, it advertises its relay, if any.
+  Also records the real address in kv/real-addresses."
   [{:keys [relays via]} node address]
   (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]
     (swap! kv/real-addresses assoc (subs url (count "http://")) address)
@@ -68,8 +69,8 @@
     process))
 
 (defn- own-address
-  "Returns the Raft address that a node advertises. With proxies, this is an unused port, so that peers cannot bypass them.
-  Tests in which servers rejoin need the real address, because a rejoining server has no other route to its peers."
+  "Returns the Raft address that a node advertises. With proxies, this is an unused port, so that peers cannot bypass the
+  proxies. Tests in which servers rejoin need the real address, because a rejoining server has no other route to its peers."
   [{:keys [faults] :as test} net node]
   (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
     (str "127.0.0.1:" (Ports/free))

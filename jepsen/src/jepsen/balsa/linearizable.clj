@@ -1,7 +1,7 @@
 (ns jepsen.balsa.linearizable
-  "Checks calls for linearizability with io.balsa.linearizability.LinearizabilityChecker, which the simulation and balsa
-  verify also use. It runs Wing and Gong's search with Lowe's memoization for each key, guided by the revisions in the
-  responses."
+  "Checks calls for linearizability with io.balsa.linearizability.LinearizabilityChecker, which the simulation and `balsa
+  verify` also use. The checker runs Wing and Gong's search with Lowe's memoization for each key, guided by the revisions in
+  the responses."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker
                                      LinearizabilityChecker$Verdict$Linearizable
@@ -73,7 +73,7 @@
     {:history judged, :ids ids}))
 
 (defn- verdict
-  "Returns the checker's verdict. If steps-max is given, the search stops after that many steps."
+  "Returns the checker's verdict. steps-max overrides the default limit on the states that the search visits per key."
   ([calls] (LinearizabilityChecker/check ^History (:history (judged-history calls))))
   ([calls steps-max] (LinearizabilityChecker/check ^History (:history (judged-history calls)) (int steps-max))))
 
@@ -99,8 +99,8 @@
       {:valid? :unknown, :calls (count calls), :why (str "the search gave up: " verdict)})))
 
 (def ^:private detours-max
-  "The search budget for an incomplete history, in addition to one step per call. Only violations that are cheap to find are
-  reported early."
+  "For an incomplete history, the search may visit this many states per key, plus one for each call in the history. Only
+  violations that are cheap to find are therefore reported early."
   5000)
 
 (defn counter-example
@@ -126,8 +126,8 @@
         calls))
 
 (defn wrong-already?
-  "Returns whether the calls up to this time already violate linearizability, whatever responses follow. Every call that
-  began by then must have ended."
+  "Returns true if a limited search finds that the calls up to this time violate linearizability, whatever responses follow.
+  Every call that began by that time must have ended."
   [calls time]
   (let [calls (vec (until time (judged calls)))]
     (instance? LinearizabilityChecker$Verdict$Violation (verdict calls (+ (count calls) detours-max)))))

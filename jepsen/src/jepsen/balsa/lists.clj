@@ -82,8 +82,9 @@
                [what (vec (take shown-max (distinct (map #(vec (take 2 %)) found))))]))))
 
 (defn- anomalies
-  "Returns the anomalies by name: those in the order of elements, G1a (aborted read), G1b (intermediate read) and :internal
-  (a read contradicts its own transaction). If there are none of these, returns the most severe cycle, or nil."
+  "Returns a map of the anomalies by name. It covers the results of orders-unclear, :G1a (aborted read), :G1b (intermediate
+  read) and :internal (a read contradicts its own transaction). If there are none of these, returns the most severe cycle, or
+  nil."
   [ops reads writers]
   (let [lists (longest reads)
         unclear (orders-unclear lists reads writers)
@@ -100,7 +101,8 @@
       (cycles/find-cycle (remove #(= :fail (:type %)) ops) (edges lists reads writers)))))
 
 (defn check
-  "Checks that the order that the reads imply is free of contradictions and agrees with real time."
+  "Checks a list-append history for strict serializability. Without anomalies, the result is :unknown if no read returned an
+  element."
   [_test history]
   (let [ops (filter #(#{:txn :append :read} (:f %)) (history/completions history))
         steps-of (fn [step ops] (for [op ops, [f k v] (steps op) :when (= step f)] [k v op]))

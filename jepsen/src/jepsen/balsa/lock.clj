@@ -31,7 +31,8 @@
   (kv/request! server "POST" (str "/v1/leases/" lease "/keepalive") {}))
 
 (defn- stand!
-  "Joins the lock's queue, and renews the entry until the lock is granted. Returns the fencing token."
+  "Joins the lock's queue, and renews the entry until the lock is granted. Returns the fencing token. Throws if the lock is
+  still held by another client after waits-max waits."
   [server lock me]
   (let [{:keys [fence lease]} (kv/request! server "POST" (path lock "&queue") {:body {:ttl (str ttl-ms "ms"), :value me}})]
     (loop [waits waits-max]
@@ -69,7 +70,8 @@
       (assoc op :type :ok :value [lock fence] :me me :asked asked :got got :writing writing :gave gave :writes writes))))
 
 (defn- step-down!
-  "Asks the current holder to step down, and then tries to renew its lease, which must fail. The holders ignore the request."
+  "Asks the current holder to step down, and then tries to renew its lease, which must fail. The holders in this workload
+  ignore step-down requests."
   [server {lock :value, :as op}]
   (let [{:keys [fence]} (kv/request! server "GET" (path lock "") {})]
     (kv/request! server "POST" (str "/v1/step-down?name=" lock "&fence=" fence "&timeout=" kv/*timeout-ms* "ms") {})
@@ -104,13 +106,14 @@
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
 (defn- certain-until
-  "Returns the time until which a lock was certainly held: by the holder's clock, or because a later fenced write succeeded."
+  "Returns the time until which a lock was certainly held. This is believed-until, or the start of the holder's writes if
+  that is later and one of the writes succeeded."
   [{:keys [writes writing] :as hold}]
   (cond-> (believed-until hold)
     (and writing (some number? writes)) (max writing)))
 
 (defn- looks-while-held
-  "Returns [look hold] for each query that began and ended while its lock was certainly held."
+  "Returns a [query hold] pair for each query that began and ended while its lock was certainly held."
   [holds looks]
   (let [by-start (update-vals (group-by (comp first :value) holds) #(into (sorted-map) (map (juxt :got identity)) %))]
     (for [{[lock] :value, :keys [asked got] :as look} looks
@@ -135,8 +138,8 @@
      :another (filter (fn [{[_ fence me] :value}] (and (seq me) (who fence) (not= me (who fence)))) looks)}))
 
 (defn check-locks
-  "Checks each lock separately. Returns :unknown unless a late write was rejected, and a lock was queried while certainly
-  held."
+  "Checks each lock separately. Without anomalies, the result is valid only if a late write was rejected and a lock was
+  queried while certainly held. Otherwise, it is :unknown."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)

@@ -37,14 +37,14 @@
       :read-page (assoc op :type :ok :value [group (seen (:items (kv/page server (prefix group) 1000)))]))))
 
 (defn- fork
-  "Returns two reads of a group that each saw a write that the other missed, or nil."
+  "Returns two reads of a group such that each saw a write that the other did not see, or nil."
   [reads]
   (let [members (comp second :value)]
     (first (remove (fn [[fewer more]] (set/subset? (members fewer) (members more)))
                    (partition 2 1 (sort-by (comp count members) reads))))))
 
 (defn- late
-  "Returns the reads that missed a write that was acknowledged before they began."
+  "Returns the reads that did not see a write although it was acknowledged before they began."
   [writes reads]
   (let [acknowledged (update-vals (group-by (comp first :value) writes) #(map (juxt (comp second :value) :index) %))]
     (for [{[group members] :value, :keys [invoked], :as read} reads

@@ -3,7 +3,7 @@
 
     {:process :nemesis, :type :info, :fault :kill, :f :kill, :value [\"n2\"], :done? true, :proof {\"n2\" :dead}}
 
-  :proof is the evidence that the fault took effect. Without any for a kind of fault, the run is inconclusive."
+  :proof is the evidence that the fault took effect. If a kind of fault never has a :proof, the run is inconclusive."
   (:require [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.db :as db]
@@ -71,7 +71,7 @@
     (catch IOException _exited false)))
 
 (defn stops?
-  "Whether the process stops within 10 s. SIGSTOP takes effect only when the kernel next schedules it."
+  "Returns whether the process stops within 10 s. SIGSTOP takes effect only when the kernel next schedules the process."
   [pid]
   (let [deadline (+ (System/nanoTime) 10000000000)]
     (loop []
@@ -96,7 +96,8 @@
   (zipmap (filter shown? nodes) (repeat proof)))
 
 (defmulti invoke!
-  "Performs a nemesis operation on the cluster. Returns it with the details as :value, and with its :proof."
+  "Performs a nemesis operation on the cluster, and returns the operation. Depending on the step, the result has details as
+  :value, a :proof, or an :await function that waits for the proof."
   (fn [_test op] (:f op)))
 
 (defn- kill!
@@ -137,7 +138,7 @@
       (net/cut! (net-of test) other leader))
     (assoc op :value paused :proof (proofs :stopped #(stops? (.pid (db/process test %))) paused))))
 
-;; The former leader handles its queued requests before it hears from its successor.
+;; Delays healing the network, so that the former leader handles its queued requests before learning of a successor.
 (defmethod invoke! :resume-leader [test op]
   (invoke! test {:f :resume})
   (Thread/sleep 300)
@@ -175,7 +176,7 @@
 
 (def ^:private brief-cuts-per-step 10)
 
-;; A follower's requests still reach the leader, but the responses are outdated when they arrive.
+;; Cuts only the traffic to a follower. Its requests still reach the leader, but the responses are outdated when they arrive.
 (defmethod invoke! :cut-followers-briefly [{:keys [nodes] :as test} op]
   (let [followers (random/shuffled (remove (hash-set (db/leader test)) nodes))]
     (newly-held-back test)

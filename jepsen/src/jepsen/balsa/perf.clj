@@ -16,7 +16,7 @@
   {:ok "#3a7ebf", :info "#e8a33d", :fail "#d1495b"})
 
 (defn- fault-colour
-  "Returns a pale colour. Steps of the golden angle give every row another hue."
+  "Returns a pale colour for a row. Hues advance by the golden angle, so that neighbouring rows differ clearly."
   [row]
   (format "hsl(%d,60%%,86%%)" (mod (* 137 row) 360)))
 
@@ -52,7 +52,8 @@
                    (fault-colour row) (name fault))))))
 
 (defn- latencies
-  "Plots a point for each operation, with its latency on a logarithmic scale from 0.1 ms to 10 s."
+  "Plots each operation's latency as a point, on a logarithmic scale from 0.1 ms to 10 s. Plots only a sample if there are
+  points-max operations or more."
   [x top ops]
   (let [every (inc (quot (count ops) points-max))
         y (fn [nanos] (+ top (* height (- 1 (/ (+ 1 (Math/log10 (min 1e4 (max 0.1 (/ nanos 1e6))))) 5)))))]

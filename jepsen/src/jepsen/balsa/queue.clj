@@ -14,7 +14,8 @@
 (def ^:private attempts-max 10)
 
 (defn- take!
-  "Dequeues the first element. Returns the operation with [key element] as its value, even if the outcome is unknown."
+  "Dequeues the first element. Returns the operation with [key element] as its value, even if the outcome of the delete is
+  unknown. Fails if the queue is empty or every attempt has a conflict."
   [server op]
   (loop [attempts attempts-max]
     (let [{:keys [key value modRevision]} (first (:items (kv/page server prefix 1)))

@@ -8,7 +8,7 @@
 (def ^:private keys-at-once 10)
 
 (def ^:private operations-per-key
-  "Enough operations to span a fault or two, but few enough for any linearizability checker."
+  "The average number of operations per key: enough to span a fault or two, but few enough for any linearizability checker."
   200)
 
 (defrecord RegisterClient [server]

@@ -50,7 +50,8 @@
   16000)
 
 (defn- lasting-number
-  "Returns how many lasting rounds of the fault precede this one, or nil if it is a short one. A lasting fault runs alone."
+  "Returns nil if this round of the fault is a short one. For a lasting round, which runs without other faults except
+  background ones, returns half the round number. Disk faults use that number to vary their target and delay."
   [{:keys [db lasting]} fault round]
   (when (if (flushes/faults fault)
           (or (even? round) (not (@(:confirmed db) fault)))
@@ -58,8 +59,8 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Returns whether a fault that has acquired its permits must target the leader. Until the leader has changed, every fault
-  that starts while no other is active does."
+  "Returns whether a fault that is about to start must target the leader. This is true if the leader has not changed yet, and
+  the fault is either a lasting one or starts while the :room semaphore has a free permit."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
@@ -74,7 +75,8 @@
     (swap! (:confirmed db) conj fault)))
 
 (defn- yields?
-  "Returns whether this fault is confirmed and should wait, so that an unconfirmed fault gets its turn."
+  "Returns whether this confirmed fault should wait, so that an unconfirmed fault gets its turn. This applies only if more
+  than two kinds of fault compete for the :room semaphore."
   [{:keys [db faults]} fault]
   (let [confirmed @(:confirmed db)
         competing (set (remove nemesis/background (keys faults)))]
@@ -82,7 +84,7 @@
 
 (defn run-fault!
   "Starts and ends one kind of fault repeatedly, until (running?) is false. Apart from background faults, at most two kinds
-  are active at a time, and each releases its permits only after clients have been served again."
+  are active at a time, and each releases its permits of the :room semaphore only after clients have been served again."
   [{:keys [db] :as test} fault running?]
   (let [[begin end] (nemesis/faults fault)
         ^Semaphore room (:room db)

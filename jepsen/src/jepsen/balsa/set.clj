@@ -52,8 +52,10 @@
               (assoc op :type :ok :value [s (vec (concat together alone))])))))
 
 (defn- judge-read
-  "Returns the anomalies in one read: elements that are missing although acknowledged before it began (:lost), that were
-  never added or whose add failed (:unexpected), and that occur twice (:duplicated)."
+  "Returns the anomalies in one read, as lists of elements:
+    :lost        missing, although acknowledged before the read began
+    :unexpected  present, although never added or added only by a failed operation
+    :duplicated  present more than once"
   [acknowledged possible {[s elements] :value, :keys [invoked]}]
   (let [seen (set elements)
         before (for [[element index] (acknowledged s) :when (< index (:index invoked))] element)]
@@ -62,7 +64,8 @@
      :duplicated (vec (for [[element times] (frequencies elements) :when (< 1 times)] element))}))
 
 (defn check-set
-  "Checks each read against the added elements. Returns :unknown unless each set was read after its last acknowledged add."
+  "Checks each read against the added elements. Any anomaly makes the result invalid. Without anomalies, the result is valid
+  if each set was read after its last acknowledged add, and otherwise :unknown."
   [_test history]
   (let [{reads :read, :as by-f} (group-by :f (history/completions history))
         reads (filter #(= :ok (:type %)) reads)

@@ -9,7 +9,8 @@
 
 (defn lines
   "Sends a GET, or a POST if there is a :body. Returns the response lines that arrive until :lines-max or the timeout :ms is
-  reached, and then closes the connection, even in mid-stream."
+  reached, and then closes the connection, even in mid-stream. Returns no lines if the request fails or the status is not
+  200."
   [url headers {:keys [body lines-max ms]}]
   (let [^HttpURLConnection connection (.openConnection (.toURL (URI/create url)))
         end (+ (System/nanoTime) (* 1000000 ms))]

@@ -13,8 +13,8 @@
 (def ^:private attempts-max 8)
 
 (defn- transaction
-  "Builds the transaction request for the steps. `seen` maps each key to append to, to the :value and :modRevision that were
-  read. If one of those keys has changed, the :else branch reads all of them again."
+  "Builds the transaction request for the steps. For each key that a step appends to, `seen` has the :value and :modRevision
+  that were read. If one of those keys has changed, the :else branch reads all of them again."
   [steps seen]
   {:if (for [[k {:keys [modRevision]}] seen] {:key k, :modRevision (or modRevision 0)})
    :then (for [[f k v] steps]

@@ -25,7 +25,7 @@
    :final-generator {:type :info, :f :await-ready}})
 
 (def ^:private leaders
-  "Records the leader's term about once a second."
+  "A nemesis package that records the leader and its term about once a second."
   {:nemesis (reify
               nemesis/Nemesis
               (setup! [this _] this)
@@ -39,7 +39,7 @@
    :perf #{{:name "leader", :fs #{:leader}, :hidden? true}}})
 
 (defn- with-proof
-  "If the completed step starts a fault, adds the :fault, and the affected nodes as :proof."
+  "Adds :fault and :proof (the affected nodes) to a completed step that starts a fault. Returns other steps unchanged."
   [{:keys [f value] :as op}]
   (case f
     (:kill :pause) (assoc op :fault f :proof (filterv value (keys value)))
@@ -53,8 +53,8 @@
   (teardown! [_ test] (nemesis/teardown! wrapped test)))
 
 (defn package
-  "Returns the nemesis package. With three nodes, the library's :minority-third target selects no node, and its ring
-  partition cuts every link, so the first is never used and the second only with five nodes or more."
+  "Returns the nemesis package. It omits the library's :minority-third target, which selects no node in a cluster of three.
+  It uses the ring partition only with five nodes or more, because a ring of three has every link cut."
   [database {:keys [faults interval nodes]}]
   (let [processes {:targets [:one :primaries :primaries :majority :all]}
         options {:db database, :faults (set faults), :interval interval, :kill processes, :pause processes

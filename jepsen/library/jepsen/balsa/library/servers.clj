@@ -87,7 +87,8 @@
     [logfile]))
 
 (defn check-crashes
-  "Returns invalid if a downloaded log shows a failure. Throws if a log is missing, which the library reports as unknown."
+  "Returns an invalid result if a downloaded log shows a failure. Throws if a log is missing; the library reports such an
+  exception as an :unknown result."
   [{:keys [nodes] :as test} _history]
   (crashes/verdict (for [node nodes, failure (FailureMonitor/inLog (slurp (store/path test node "server.log")) [])]
                      [node failure])))

@@ -19,7 +19,8 @@
       .build))
 
 (defn outcome
-  "Returns (f), or the :type and :error of the client's exception."
+  "Returns (f). If f throws a BalsaException, returns a map with the exception's code as :error. The map's :type is :fail if
+  the call was not applied, and otherwise :info."
   [f]
   (try
     (f)
@@ -39,8 +40,8 @@
     .start))
 
 (defn disturbed
-  "Calls f on a new thread and returns its result. If a :fault is given and f is still running after :after-ms, interrupts
-  the thread or calls close!."
+  "Calls f on a new thread and returns its result. If f is still running after :after-ms, injects the :fault, if any:
+  :interrupt interrupts the thread, and :close calls close!."
   [{:keys [fault after-ms]} close! f]
   (let [result (promise)
         thread (spawn! #(deliver result (f)))]

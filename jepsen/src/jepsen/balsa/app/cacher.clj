@@ -15,8 +15,8 @@
   (some-> item KeyValue/.valueText edn/read-string))
 
 (defn- view
-  "Returns a snapshot of the cache: its :items, its :manifest, the manifest key's :revision, and as :claimed the revision
-  that the cache reported just before the snapshot."
+  "Returns a snapshot of the cache, with its :items and its :manifest. :revision is the mod revision of the manifest key, or
+  0 if that key is missing. :claimed is the revision that the cache reported just before the snapshot."
   [^CachedPrefix cache]
   (let [claimed (.revision cache)
         items (update-keys (into {} (.snapshot cache)) str)
@@ -33,7 +33,8 @@
     (peek (swap! views conj (view cache)))))
 
 (defn- open!
-  "Returns the state with a :cache, which it opens if needed. A thread samples it after each change until it is closed."
+  "Opens the :cache unless it is already open, and returns the state. A background thread records a snapshot whenever the
+  cache's revision advances, until the cache is closed."
   [state]
   (when-not (:cache @state)
     (let [cache (.cached ^BalsaClient (:client @state) ^String prefix (base/options))
@@ -50,7 +51,8 @@
   (swap! state assoc :client (base/connect @state) :cache nil))
 
 (defn- write!
-  "Sets the keys :puts to :id, removes the keys :deletes and updates the manifest, in one transaction."
+  "In one transaction, sets each key in :puts to :id, deletes each key in :deletes, and updates the manifest. Fails with
+  :conflict if another client changed the manifest concurrently."
   [^BalsaClient client {:keys [id puts deletes]}]
   (let [^String k manifest-key
         current (.orElse (.get client k (base/options (CallOption/consistency Consistency/LINEARIZABLE))) nil)
@@ -66,8 +68,8 @@
       {:type :fail, :error :conflict})))
 
 (defn- read!
-  "Waits for the cache to reach the revision. Returns the :views recorded since the previous read, starting with that read's
-  last view."
+  "Waits until the cache reaches the revision, :wait-ms has elapsed, or the thread is interrupted. Returns the :views
+  recorded since the previous read, starting with that read's last view."
   [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
   (let [reached (try
                   (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))

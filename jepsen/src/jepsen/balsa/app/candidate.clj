@@ -7,8 +7,8 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "Runs the leader's task: publishes the term, and blocks until it is :finished or the candidate withdraws. An interrupt is
-  recorded, but does not end the task."
+  "Runs the leader's task: publishes the term, and blocks until the term's :finished promise is delivered or the candidate
+  withdraws. An interrupt is recorded, but does not end the task."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)
@@ -31,8 +31,8 @@
   {:type :fail, :error error})
 
 (defn await-term!
-  "Waits for the candidate's next term as leader, and returns it. Withdraws on timeout, on an interrupt, or when the promise
-  `closed` is delivered."
+  "Waits for the candidate's next term as leader, and returns it. Withdraws the candidate and returns a failure on timeout,
+  on an interrupt, or when the promise `closed` is delivered."
   [{:keys [^LinkedBlockingQueue terms] :as candidate} wait-ms closed]
   (try
     (loop [deadline (+ (System/nanoTime) (* 1000000 (long wait-ms)))]
@@ -47,8 +47,8 @@
       (withdraw! candidate :interrupted))))
 
 (defn resign!
-  "Calls (close! election) on another thread. Once that has interrupted the leader's task, and before the task returns,
-  calls clean-up and returns its result."
+  "Calls (close! election) on another thread, and waits until closing has interrupted the leader's task. Then calls clean-up
+  while the task is still running, lets the task finish, and returns the result of clean-up."
   [{:keys [interrupted finished], {:keys [election withdrawn]} :candidate} close! clean-up]
   (let [closing (base/spawn! #(close! election))]
     (deref interrupted)

@@ -14,7 +14,7 @@
 (def ^:private notification-timeout-ms 30000)
 
 (defn- connect!
-  "Creates the client. In an election it also records the fencing tokens that onChange reports."
+  "Creates the client. For the :election recipe, also records the fencing tokens that onChange reports."
   [state]
   (let [{:keys [recipe resource]} @state
         client (base/connect @state)
@@ -91,8 +91,8 @@
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
-  "Releases the grant, from an interrupted thread if :interrupt? is set. With :stay?, a leader remains a candidate.
-  Otherwise it closes the election, and makes a :last-write before its task returns."
+  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. A leader with :stay? only ends its task,
+  and remains a candidate. Any other leader closes the election, and makes a :last-write before its task returns."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}

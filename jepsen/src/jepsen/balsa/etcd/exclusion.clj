@@ -1,11 +1,12 @@
 (ns jepsen.balsa.etcd.exclusion
-  "Checks the operations of jepsen.balsa.etcd.holders. No lease expires, so a client holds its lock from the response that
-  grants it until it starts to release it."
+  "Checks the operations of jepsen.balsa.etcd.holders. No lease expires, so a client holds a lock from the response that
+  grants the lock until the start of the release."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
-  "A run is inconclusive if fewer holders than this retried, or abandoned a repeated call."
+  "For a conclusive run, at least this many holders must have retried their acquisition, and at least this many must have
+  abandoned a repeated call."
   3)
 
 (defn- summary
@@ -43,8 +44,9 @@
     [holder other]))
 
 (defn checker
-  "Checks that there is one holder at a time, that it keeps its key, and that its revision exceeds the previous holder's.
-  Against the real etcd, holders that lost their keys to its known bug are only counted, as :excused."
+  "Checks that each lock has one holder at a time, that a holder keeps its key, and that each holder's revision exceeds the
+  previous holder's. Against the real etcd, holders that lost their keys to the bug described in exposed-in-etcd? are counted
+  as :excused instead of being reported."
   [{:keys [etcd workload]} history]
   (let [ops (filter #(= :hold (:f %)) (history/completions history))
         holders (filter :held ops)

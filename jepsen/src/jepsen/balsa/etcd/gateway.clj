@@ -123,14 +123,14 @@
       (catch ExceptionInfo failure (ex-data failure)))))
 
 (defn put-with-lease!
-  "Grants a lease, attaches a key to it, and returns its ID."
+  "Grants a lease, and writes a key that is attached to it. Returns the lease ID."
   [url key value ttl-ms]
   (let [{lease :ID} (post! url "lease/grant" {:TTL (quot ttl-ms 1000)})]
     (post! url "kv/put" {:key (encode key), :value (encode (str value)), :lease lease})
     lease))
 
 (defn keep-alive!
-  "Renews a lease, or throws as post! does. The TTL of an unknown lease is 0."
+  "Renews a lease, or throws as post! does. Also throws if the lease does not exist, which etcd reports as a TTL of 0."
   [url lease]
   (when (zero? (number (get-in (post! url "lease/keepalive" {:ID lease}) [:result :TTL])))
     (throw (ex-info "the lease has ended" {:type :fail, :error :lease-not-found}))))

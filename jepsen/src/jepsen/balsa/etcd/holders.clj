@@ -1,7 +1,7 @@
 (ns jepsen.balsa.etcd.holders
-  "Workloads for etcd's Lock and Election services, through jetcd. Each operation uses a new lease that outlasts it. It
-  requests a lock with short deadlines, retries at other servers, repeats the call while it holds the lock, and then
-  releases it."
+  "Workloads for etcd's Lock and Election services, through jetcd. An operation requests a lock with short deadlines, retries
+  at other servers, repeats the call while holding the lock, and then releases the lock. Each operation uses a new lease,
+  whose TTL is too long to expire during the operation."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.etcd.exclusion :as exclusion]
@@ -50,17 +50,19 @@
         :else {:abandoned (conj abandoned error)}))))
 
 (defn- repeat-call!
-  "Repeats the request a few times at other servers, with deadlines near the commit latency. Returns how many failed."
+  "Switches to the next server, and repeats the request up to twice, with deadlines near the commit latency. Returns the
+  number of failed calls."
   [servers request]
   (jetcd/next-server! servers)
   (count (filterv :error (repeatedly (random/below 3) #(jetcd/call! servers (random/between 2 20) request)))))
 
 (defn- hold!
-  "Holds a granted lock for a while, and releases it. Returns what the checker needs."
+  "Holds a granted lock for a while, and releases it. Returns the interval (:from, :to), the grant's :revision, the number of
+  :repeated calls that failed, and whether the grant was :kept?."
   [{:keys [release revision kept?]} servers request {:keys [grant abandoned]}]
   (let [from (history/now)
         repeated (repeat-call! servers request)]
-    ;; An abandoned call may be queued at a paused server, and take effect only when that server resumes.
+    ;; Sometimes holds for seconds, because an abandoned call at a paused server takes effect only when that server resumes.
     (Thread/sleep (long (random/below (if (and (seq abandoned) (zero? (random/below 8))) 3000 60))))
     (let [held {:from from, :revision (revision grant), :repeated repeated, :kept? (kept? servers grant), :to (history/now)}]
       (jetcd/call! servers #(release % grant))

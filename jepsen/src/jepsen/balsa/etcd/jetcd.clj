@@ -33,14 +33,15 @@
   (.toString data StandardCharsets/UTF_8))
 
 (defn- builder
-  "A builder with jetcd's defaults, these nodes as its endpoints, and the test's :login if it has one."
+  "Returns a client builder with these nodes as endpoints and the test's :login, if any. Other settings are jetcd's
+  defaults."
   ^ClientBuilder [{:keys [etcd-url login] :as test} nodes]
   (force logging)
   (cond-> (.endpoints (Client/builder) ^String/1 (into-array String (map #(etcd-url test %) nodes)))
     login (-> (.user (->bytes (:user login))) (.password (->bytes (:password login))))))
 
 (defn default-client
-  "A client with all servers as endpoints, and otherwise jetcd's defaults."
+  "Returns a client that connects to all servers, and uses jetcd's default retries and timeouts."
   ^Client [test]
   (.build (builder test (:nodes test))))
 
@@ -65,7 +66,8 @@
   (swap! current #(mod (inc %) (count clients))))
 
 (defn error
-  "A keyword for a failure: etcd's message if it has one, and otherwise the gRPC status or jetcd's exception."
+  "Returns a keyword that names a failure. It is derived from etcd's error message if there is one, otherwise from the gRPC
+  status, or from the exception's class if the status is UNKNOWN."
   [^Throwable failure]
   (let [cause (last (take-while some? (iterate ex-cause failure)))
         code (str (if (instance? EtcdException cause)
@@ -76,7 +78,8 @@
     (keyword (str/replace (str/lower-case text) #"[\W_]+" "-"))))
 
 (defn call!
-  "Waits for the future that (f client) returns. Returns its :result, or the :error."
+  "Waits for the future that (f client) returns, and returns its value as :result. On failure, returns an :error and switches
+  to the next server."
   ([servers f]
    (call! servers deadline-ms f))
   ([{:keys [clients current deadline] :as servers} millis f]

@@ -53,7 +53,7 @@
     {:renewer renewer, :grant grant, :renewal renewal, :errors errors}))
 
 (defn- inspect!
-  "Waits for another renewal, and reads whether the lock is still held."
+  "Waits up to half a TTL for another renewal, and then checks whether the lock is still held."
   [{:keys [grant renewal errors]} servers]
   {:renewed? (deref (reset! renewal (promise)) (* 500 ttl-s) false)
    :kept? ((:kept? holders/lock) servers grant)

@@ -1,6 +1,5 @@
 (ns jepsen.balsa.etcd.reference
-  "Runs the real etcd in place of Balsa. If a workload passes against it, its checker requires no more than etcd
-  guarantees."
+  "Runs the real etcd in place of Balsa, to verify that a workload's checker requires no more than etcd guarantees."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.etcd.gateway :as gateway]

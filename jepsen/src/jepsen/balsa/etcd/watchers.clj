@@ -1,6 +1,6 @@
 (ns jepsen.balsa.etcd.watchers
-  "Each client writes keys, and has one jetcd watch on all of them for the whole run. Only jetcd resumes that watch. A :poll
-  returns what its listener has received since the previous one:
+  "The jetcd watch workload. Each client writes keys, and watches all of them for the whole run. The harness never resumes
+  the watch itself, but relies on jetcd. A :poll returns the entries that the listener has received since the previous poll:
 
     [:event revision value], [:created revision] for each new stream, [:error reason], and [:ended]."
   (:require [jepsen.balsa.checker :as checker]
@@ -50,7 +50,8 @@
   (.getRevision (.getHeader response)))
 
 (defn- catch-up!
-  "Writes a key, and waits until the log has that event or the watch has ended. Returns the write's revision."
+  "Writes a key, and waits until the log has that event, the watch has ended, or catch-up-ms-max has elapsed. Returns the
+  write's revision."
   [servers log]
   (let [wanted (revision (:result (jetcd/persist! servers #{} (put "marker"))))
         end (+ (System/currentTimeMillis) catch-up-ms-max)
@@ -89,7 +90,7 @@
     (jetcd/close! servers)))
 
 (defn- skipped
-  "Returns the revisions to which jetcd itself may have skipped ahead. It resumes from the revision of the latest :created
+  "Returns the revisions to which jetcd itself may have skipped ahead. jetcd resumes from the revision of the latest :created
   response, even if the stream broke before the older events arrived."
   [log]
   (for [[[kind at] [next-kind]] (partition 2 1 log)
@@ -116,8 +117,8 @@
            (found :wrong-values (remove (fn [[at value]] (= value (writes at))) events)))))
 
 (defn checker
-  "Checks that no watch ends, and that each receives every write once and in order. If a majority of the servers is killed
-  or restarted, the result is inconclusive unless a watch was resumed."
+  "Checks that no watch ends, and that each receives every write once and in order, except for events that jetcd itself
+  skips. If the faults include :kill-all, :quorum or :restart, a valid result also requires that a watch was resumed."
   [{:keys [faults]} history]
   (let [ops (filter #(= :ok (:type %)) (history/completions history))
         polls (group-by :watcher (filter :watcher ops))

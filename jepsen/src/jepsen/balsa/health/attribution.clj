@@ -25,8 +25,8 @@
   #{"up" "slow" "behind" "unknown"})
 
 (defn- expectations
-  "Returns the acceptable health of each node as seen by the observers. Returns nil if that is not certain: while a server
-  starts, or in a partial partition, where it depends on which server leads."
+  "Returns the acceptable health of each node as seen by the observers. Returns nil while a server starts, and during a
+  partial partition, because the correct health then depends on timing or on the current leader."
   [{:keys [cuts faults]} observers]
   (let [isolated (set (filter (fn [node] (every? #(and (cuts [node %]) (cuts [% node])) observers)) (keys faults)))
         complete (set (for [a isolated, b (remove isolated (keys faults)), cut [[a b] [b a]]] cut))]
@@ -42,7 +42,8 @@
        (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
 
 (defn- with-evidence
-  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if it cannot be checked."
+  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if the period cannot be
+  checked."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))
@@ -68,8 +69,8 @@
            :expected acceptable :reported (frequencies (map health run)))))
 
 (defn checker
-  "Fails if a server's reported health stayed wrong for too long. Returns :unknown if a kind of disk fault was never
-  checked."
+  "Fails if a server's reported health stayed wrong for too long. Otherwise, returns :unknown if a kind of disk fault was
+  never checked."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))

@@ -40,8 +40,8 @@
   (filter #(and (:patient? %) (< start (:time (:invoked %))) (< (:time %) end)) probes))
 
 (defn checker
-  "Fails if no probe succeeded for too long although a majority was healthy. Returns :unknown if a kind of disk fault was
-  never checked."
+  "Fails if no probe succeeded for too long although a majority was healthy. Otherwise, returns :unknown if a kind of disk
+  fault was never checked."
   [test history]
   (let [probes (periods/probes history)
         all (periods/periods test history)

@@ -24,7 +24,8 @@
   (-> (HttpClient/newBuilder) (.version HttpClient$Version/HTTP_1_1) .build))
 
 (defn- servers
-  "Returns each node's :pid and the :faults of its process and disk, or nil if the membership is in doubt."
+  "Returns each node's :pid and the :faults of its process and disk. Returns nil while the cluster has an :away entry, as
+  during the replacement or repair of a node."
   [{:keys [db nodes] :as test}]
   (when (empty? @(:away db))
     (into {} (for [node nodes
@@ -37,7 +38,8 @@
                                 disk-fault (conj disk-fault))}]))))
 
 (defn record-with-servers!
-  "Records an operation with the state of the :servers. The lock prevents a fault from beginning in between."
+  "Records an operation with the state of the :servers. Holds the history's lock, so that no fault can begin between reading
+  that state and recording it."
   [{:keys [history] :as test} op]
   (locking history
     (history/record! history (assoc op :servers (servers test)))))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.nemesis.damage
-  "Damages a file on each server of a minority, which must quarantine its store and catch up. The guarantees exclude damage
-  that looks like a crash, so LMDB's meta pages and the contents of log/tail are left alone."
+  "Corrupts a file on each server of a minority. Each such server must quarantine its store and catch up. Balsa's guarantees
+  exclude corruption that looks like a crash, so this fault never overwrites LMDB's meta pages or the bytes of log/tail."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.crashes :as crashes]
@@ -21,7 +21,8 @@
           (for [file ["log/data.mdb" "state/data.mdb"], kind [:bits-flipped :pages-zeroed], _ (range 2)] [file kind])))
 
 (defn- some-pages
-  "Returns the offsets of about a quarter of a file's pages, because many are unused."
+  "Returns the offsets of a random quarter of a file's pages, excluding the meta pages. Many pages are unused, so corrupting
+  only one would often have no effect."
   [length]
   (let [pages (range (* meta-pages page-bytes) length page-bytes)]
     (take (inc (quot (count pages) 4)) (random/shuffled pages))))

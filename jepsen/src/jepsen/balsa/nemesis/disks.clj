@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis.disks
-  "Slow and hung disks."
+  "Faults that delay or block the flushes of servers."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.nemesis :as nemesis]
@@ -12,7 +12,8 @@
 (def ^:private proof-attempts 40)
 
 (defn- targets
-  "Returns the nodes to impair. A lasting fault affects one: the leader first, then a follower, and so on."
+  "Returns the nodes to impair. A :lasting fault affects one node, alternating between the leader and a random follower. A
+  short fault affects either all nodes or those that nemesis/targets picks."
   [{:keys [nodes] :as test} {:keys [lasting]}]
   (if lasting
     (let [leader (or (db/leader-soon test) (first nodes))

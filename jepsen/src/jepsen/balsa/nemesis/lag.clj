@@ -1,13 +1,14 @@
 (ns jepsen.balsa.nemesis.lag
-  "A fault that gives an outdated server the best chance to be elected: a follower misses some writes, and is then the first
-  to start after all servers were killed. The others forget which entries were committed since their last checkpoint, so
-  only Raft's election restriction protects those entries."
+  "A fault that gives an outdated server the best chance to be elected: a follower is down during some writes, and is then
+  the first to start after all servers were killed. The other servers forget which entries were committed since their last
+  checkpoint, so only Raft's election restriction protects those entries."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
 (def ^:private lag-ms
-  "How long the follower misses writes. This is short, so that a checkpoint rarely includes them."
+  "How long the other servers accept writes without the follower. This is short, so that a checkpoint rarely includes those
+  writes."
   150)
 
 (defmethod nemesis/invoke! :restart-lagging-first [{:keys [nodes] :as test} op]

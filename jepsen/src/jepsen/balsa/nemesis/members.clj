@@ -19,7 +19,8 @@
 
 (defn becomes-whole?
   "Returns whether every node catches up with the leader's current log within 15 s, which allows for a server that is still
-  starting. Only then is it safe for a node to lose its disk."
+  starting. Only then is it safe for a node to lose its disk. Returns nil immediately if there is no leader or a replacement
+  is in progress."
   [test]
   (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
@@ -29,8 +30,8 @@
                  (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
-  "Waits until the node is a voter with a new data directory, and returns the proof. Calls absent! while it is not a
-  member."
+  "Waits until the node is a voter with a new data directory, and returns the proof. Calls absent! on each poll in which the
+  node is not listed as a member."
   [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]
@@ -41,7 +42,8 @@
                   {node :votes-again}))))
 
 (defn- removed?
-  "Returns whether the node's removal is committed: a leader does not list it, and commits its log within the same term."
+  "Returns whether the node's removal is known to be committed: the leader does not list the node, and then commits its
+  current log without a change of term."
   [test node]
   (let [{:keys [term]} (db/leader-status test)
         members (db/members test)]

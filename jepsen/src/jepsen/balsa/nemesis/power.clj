@@ -35,7 +35,8 @@
     (assoc op :value victims :proof (zipmap (cut! test victims) (repeat :nothing-written)))))
 
 (defn- hold!
-  "Blocks the nodes' flushes for a moment, while the clients write. Returns the nodes that are blocked in a flush."
+  "Slows down the nodes' flushes, then blocks them, and lets the clients write for a moment. The flushes stay blocked.
+  Returns the nodes that are waiting in a flush."
   [test nodes]
   (run! #(flushes/delay! test % stall-ms) nodes)
   (Thread/sleep (long (* 5 stall-ms)))

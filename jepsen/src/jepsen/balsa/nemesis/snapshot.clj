@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis.snapshot
-  "A fault that forces a snapshot: a follower stays down until the leader has compacted the entries that it lacks."
+  "A fault that forces a snapshot: a follower stays down until the leader has compacted the entries that the follower lacks."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]
@@ -18,8 +18,8 @@
             (recur))))))
 
 (defn- await-compaction
-  "Waits until the leader has compacted its log beyond the current last entry. Returns nil, because that does not yet prove
-  that a snapshot was installed."
+  "Waits until the leader has compacted its log beyond the current last entry, or until the timeout. Always returns nil (no
+  proof), because compaction alone does not show that a snapshot was installed."
   [test]
   (when-let [end (within-timeout #(:lastLogIndex (db/leader-status test)))]
     (within-timeout #(< (inc end) (:firstLogIndex (db/leader-status test) 0))))

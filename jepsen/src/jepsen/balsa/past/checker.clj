@@ -45,8 +45,8 @@
   (reduce (fn [all [revision key value]] (update all key (fnil assoc (sorted-map)) revision value)) {} changes))
 
 (defn- wrong-read
-  "Returns the observation with the :expected version if it disagrees with the timeline. Unless the timeline is complete up
-  to its revision, a delete with an unknown outcome explains a missing key."
+  "Returns the observation with the :expected version if it disagrees with the timeline, and otherwise nil. For a revision
+  after complete-to, a delete with an unknown outcome excuses a missing key."
   [timelines unknown complete-to {:keys [key revision found] :as observation}]
   (let [[at value] (first (rsubseq (timelines key (sorted-map)) <= revision))
         expected (when value [at value])]
@@ -80,8 +80,9 @@
             (assoc :index index, :from from, :to to))))
 
 (defn- lost?
-  "Returns whether a read was rejected for missing history, although no history limit was reached. A stale read is excused
-  if history is off, because its server may not yet have applied the command that turned it on."
+  "Returns whether an operation was rejected for missing history. This is an anomaly, because the workload reaches no history
+  limit. A stale read may report that history is off, because its server may not yet have applied the command that turned
+  history on."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))
@@ -94,7 +95,8 @@
      :changes-replayed replayed}))
 
 (defn check
-  "Checks a history, which may be incomplete. It is valid only if every server has replayed all changes."
+  "Checks a history, which may be incomplete. Without anomalies, the result is :unknown until enough changes were replayed
+  and the complete history was replayed from every server."
   [{:keys [nodes] :as test} history]
   (let [ops (history/completions history)
         replays (values-of ops :replay)

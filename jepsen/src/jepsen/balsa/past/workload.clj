@@ -1,7 +1,7 @@
 (ns jepsen.balsa.past.workload
   "The workload `history`: with history on, clients write keys, read them at past revisions, and replay the changes between
-  two listings. Every page of a listing and every part of a watch goes to a random server. Some values are large, because
-  history stores those differently."
+  two listings. Until the final phase, each page of a listing and each connection of a watch goes to a random server. Some
+  values are large, because history stores those differently."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -20,7 +20,8 @@
 (def ^:private setup-attempts 1800)
 
 (defn pad
-  "Returns the text to store for a value, which is a number as a string. Every fourth one is repeated to 1 to 3 KiB."
+  "Returns the text to store for a value, which is a number as a string. A multiple of four is repeated until the text has 1
+  to 3 KiB."
   [value]
   (let [number (some-> value parse-long)]
     (if (and number (zero? (mod number 4)))

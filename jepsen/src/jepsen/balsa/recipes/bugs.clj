@@ -2,8 +2,8 @@
   "Planted bugs of the Java client, for jepsen.balsa.controls.")
 
 (def controls
-  "Two controls per recipe, one through the proxy. Each must cause one of its :anomalies. Leaked entries are detected in
-  the final phases, so those runs have a short :time-limit."
+  "Two controls per recipe: one with direct connections, and one through the proxy. Each must cause one of its :anomalies.
+  Leaked queue entries are detected only in the final phases, so the controls for leaks have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []

@@ -21,8 +21,8 @@
   75000)
 
 (def ^:private scheduled-faults
-  "The application faults, in order. During [:compacting :drop], the servers discard the changes that the cache has missed,
-  so it must reload all keys."
+  "The application faults, in order. During [:compacting :drop], the servers discard the changes that the cache has not
+  received, so the cache must reload all keys."
   [[:compacting :drop] [:following :pause] [:waiting :interrupt] [:following :drop] [:waiting :close] [:following :kill]])
 
 (defn- compact!
@@ -40,7 +40,8 @@
     (< before @newest)))
 
 (defn- read!
-  "Injects the operation's fault, then waits until the cache has the newest acknowledged write, and collects its views."
+  "Injects the operation's fault, if any, and collects the cache's views. Waits a limited time for the cache to reach the
+  newest acknowledged write. A :waiting fault instead disrupts a wait for a revision that is never reached."
   [host newest {{[stage kind] :fault, :keys [last?]} :value, :as op}]
   (let [ask! #(merge op (program/ask! (host/program! host) [:read %]))
         catch-up! #(ask! {:revision @newest, :wait-ms %})]
@@ -102,7 +103,7 @@
          (not= revision (:revision write)))))
 
 (defn check-cache
-  "Checks every view. The result is unknown unless the caches showed several states."
+  "Checks every view. Without anomalies, the result is :unknown unless the caches showed at least two states."
   [_test history]
   (let [done (history/completions history)
         {writes :write, reads :read} (group-by :f done)

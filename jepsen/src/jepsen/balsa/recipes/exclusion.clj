@@ -7,8 +7,8 @@
             [jepsen.balsa.spans :as spans]))
 
 (def expiry-ms
-  "A lease that is not renewed must expire within this much time of cluster availability: at least twice any workload's
-  TTL."
+  "The time within which a lease must expire if it is not renewed, counting only time in which the cluster is available. This
+  is at least twice the TTL of any recipe workload."
   10000)
 
 (defn rejected?
@@ -27,8 +27,8 @@
   [got (reduce max got (map :asked (filter :alive? writes))) key])
 
 (defn- unnoticed?
-  "Returns whether a write was rejected just after the client had reported its grant as alive. A client considers a lease
-  lost after two thirds of the TTL, and both clocks may drift by 10%."
+  "Returns whether a write was rejected too soon after the client had reported its grant as alive. The client considers a
+  lease lost after two thirds of the TTL, so a live grant has a third of the TTL left, less 10% drift of each clock."
   [ttl-ms {:keys [alive? asked answered] :as write}]
   (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
 
@@ -39,9 +39,9 @@
     (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
 
 (defn- blocked?
-  "Returns whether a client failed to acquire with an unexpected error, or waited longer than the lease expiry time after
-  the last kill. Time in which the servers were :stalled does not count. In the final phases, live clients hold their grants
-  only briefly."
+  "Returns whether an acquisition failed with an unexpected error, or took longer than expiry-ms. The time counts from the
+  request or from the last kill of an application, whichever is later, and excludes the time in which the servers were
+  :stalled. This applies to the final phases, in which live clients hold their grants only briefly."
   [tries {:keys [error asked got stalled] :or {stalled 0}}]
   (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
                 (or gave time))
@@ -50,8 +50,8 @@
         (< (* expiry-ms 1000000) (- got all-dead stalled)))))
 
 (defn check
-  "Checks a history. (anomalies {:tries :holds :looks}) returns the anomalies that are specific to the recipe. The result is
-  unknown unless a late write was rejected and the final :look reads succeeded."
+  "Checks a history. (anomalies {:tries :holds :looks}) returns the anomalies that are specific to the recipe. Without
+  anomalies, the result is :unknown unless a late write was rejected and the final :look reads succeeded."
   [{:keys [permits ttl-ms]} anomalies history]
   (let [{tries :hold, looks :look} (group-by :f (history/completions history))
         tries (concat tries (keep :again tries))

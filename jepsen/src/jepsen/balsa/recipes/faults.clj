@@ -24,7 +24,7 @@
   {:effective? effective?, :state (atom {:due 0, :faults (cycle faults)})})
 
 (defn with-next
-  "Returns (invoke op). If a fault is due, it replaces the operation's value."
+  "Returns (invoke op). If a fault is due, first replaces the operation's value with that fault."
   [{:keys [state effective?]} op invoke]
   (let [{:keys [due faults] :as before} @state]
     (if (and (<= due (history/now)) (compare-and-set! state before (assoc before :due Long/MAX_VALUE)))
@@ -38,7 +38,8 @@
       (invoke op))))
 
 (defn checker
-  "Returns a checker that is unknown until each required fault was effective, and invalid if an application crashed."
+  "Returns a checker whose result is invalid if an application crashed. Otherwise, the result is :unknown until each required
+  fault that the test can inject has had an effect."
   [required effective?]
   (fn [test history]
     (let [done (history/completions history)

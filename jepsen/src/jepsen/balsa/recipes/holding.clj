@@ -2,9 +2,12 @@
   "The shared workload for locks, elections and semaphores: applications acquire, write and release, with faults injected
   while they wait or hold. A holder that has lost its grant still writes.
 
-  A recipe is a map with the settings of jepsen.balsa.app.holder, the number of :clients, its :check, and two functions of a
-  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe stores on the
-  servers. Its optional :read? decides from an operation's value whether to acquire for reading."
+  A recipe is a map with the settings of jepsen.balsa.app.holder, and with these keys:
+    :clients  the maximum number of applications
+    :check    the checker
+    :granted  a function from a server's URL to the keys of the current grants
+    :entries  a function from a server's URL to everything that the recipe stores on the servers
+    :read?    an optional function from an operation's value to whether it acquires for reading"
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]
@@ -32,8 +35,8 @@
   [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
 
 (defn- poll!
-  "Polls f until its result satisfies done?, or until any lease would have expired. Returns the last result. Time spent in
-  requests, or after a failed one, does not count."
+  "Polls f until its result satisfies done?, or for the lease expiry time. Returns the last result. Time spent in requests,
+  or after a failed request, does not count. Rethrows a failure that occurs after long-wait-ms."
   [f done?]
   (let [end (+ (System/currentTimeMillis) long-wait-ms)]
     (loop [left exclusion/expiry-ms]
@@ -95,8 +98,8 @@
                       write))))
 
 (defn- use!
-  "Tells the holder to write, then waits or injects its fault, and tells it to write again and release. Returns the grant
-  with the results."
+  "Tells the holder to write, and then waits or injects its fault. Unless the fault killed the holder, tells it to write
+  again and to release. Returns the grant with the results."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
         stay? (contains? #{:pause :cut :drop} kind)

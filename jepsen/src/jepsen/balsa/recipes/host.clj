@@ -32,8 +32,8 @@
   (program/kill! @program))
 
 (defn isolated
-  "Returns (f), which runs while the application is paused (:pause) or cut off from all servers. After a :cut its traffic
-  arrives late; after a :drop its connections are closed."
+  "Returns (f), which runs while the application is paused (:pause) or partitioned from all servers (:cut or :drop). After a
+  :cut, the blocked traffic is delivered late. After a :drop, the connections are closed."
   [{:keys [program balancer]} fault f]
   (if (= :pause fault)
     (program/signal! @program "STOP")

@@ -19,7 +19,8 @@
   (number? grant-key))
 
 (defn- read?
-  "Whether an operation acquires for reading. In the final phases, writers wait for a reader."
+  "Returns whether an operation acquires for reading. This is random, except in the final phases: there, only a client with a
+  :holding fault reads, so that writers wait for it."
   [{:keys [final?], [stage] :fault}]
   (if final? (= :holding stage) (pos? (random/below 3))))
 
@@ -51,7 +52,8 @@
          :writer-effects-overlap (filter #(some writer? %) (spans/crowds 1 (keep effects holds)))))
 
 (defn check-read-write-lock
-  "Checks the history of a read-write lock. The result is unknown unless readers shared it and a writer held it."
+  "Checks the history of a read-write lock. Without anomalies, a valid result also requires that readers shared the lock and
+  that a writer held it. Otherwise, the result is :unknown."
   [_test history]
   (let [holds (filter exclusion/confirmed? (history/completions history))
         figures {:shared (count (simultaneous (remove (comp writer? :key) holds)))
