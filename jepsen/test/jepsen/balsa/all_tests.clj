@@ -9,7 +9,7 @@
   '#{jepsen.balsa.bank-test jepsen.balsa.linearizable-test jepsen.balsa.lock-test})
 
 (defn- test-namespaces
-  "Returns the namespaces of the test files beside this one."
+  "Returns the namespaces of the test files in this file's directory."
   []
   (for [file (sort (.list (.getParentFile (io/file (io/resource "jepsen/balsa/all_tests.clj")))))
         :when (string/ends-with? file "_test.clj")]

@@ -25,7 +25,7 @@
     :unknown []
     :unknown [(saw [empty-view])]
     true [(saw [empty-view (view 1 :claimed 19) (view 3 :claimed 20)] :awaited 20 :value {:last? true})]
-    ;; Another cache may lag.
+    ;; Valid: one cache may lag behind another, if its wait timed out or was interrupted.
     true [(saw [(view 2)]) (saw [(view 1)] :awaited 20 :reached false) (saw [(view 1)] :awaited 20 :reached :interrupted)]
 
     #{:inconsistent} [(saw [(view 2 :items {1 1, 2 2})])]

@@ -71,7 +71,7 @@
   (let [refused [:fail :write [["a" "1"]] {:calls [{:f :put, :type :fail, :key "a", :value "1"}]}]]
     (are [valid? ops] (= valid? (:valid? (changes/check {} (apply in-turn ops))))
       false [refused (told 0 [:anew] at-1)]
-      ;; Another write with the same key and value succeeded.
+      ;; Not an anomaly: another write with the same key and value succeeded.
       :unknown [refused (put 1 "a" "1") (told 0 [:anew] at-1)])))
 
 (deftest a-run-that-told-little-is-unknown

@@ -9,7 +9,7 @@
 (def ^:private interrupted [:fail :hold {:fault [:waiting :interrupt]} {:error :interrupted}])
 
 (defn- cut
-  "Returns the operation of a disconnected holder. alive? is whether it still reported its grant as alive afterwards."
+  "Returns the operation of a disconnected holder. alive? is whether the holder reported its grant as alive after the cut."
   [alive?]
   [:ok :hold {:fault [:holding :cut]} {:writes [{:alive? true} {:alive? alive?}], :again {:type :ok}}])
 

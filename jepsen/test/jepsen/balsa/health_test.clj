@@ -47,7 +47,7 @@
                         parts)))
 
 (defn- cut
-  "Returns a step that cuts n1 off from these nodes."
+  "Returns a step that partitions n1 from these nodes."
   [& others]
   (step 1 :start-partition {} :value [:shape (mapcat (fn [other] [["n1" other] [other "n1"]]) others)]))
 

@@ -11,7 +11,7 @@
   (set (for [[kind examples] result :when (vector? examples)] kind)))
 
 (defn- holder
-  "An operation that held the lock in this interval, after one retry and with one abandoned repetition."
+  "Returns an operation that held the lock in this interval. By default, it retried once and abandoned one repeated call."
   ([from to]
    (holder from to {}))
   ([from to {:keys [lock abandoned] :or {lock "a", abandoned [:deadline-exceeded]} :as more}]

@@ -102,7 +102,8 @@
           (recur (inc i) next-register (conj calls done)))))))
 
 (defn- damaged
-  "Returns the history with one field of one response changed: a number or the value."
+  "Returns the history with one random call changed: its value, one of its version or revision numbers, or its end time. If
+  the chosen call has no response, the history is unchanged."
   [calls]
   (let [i (random/below (count calls))
         {:keys [f type conflict] :as call} (nth calls i)

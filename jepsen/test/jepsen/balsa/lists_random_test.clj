@@ -53,7 +53,8 @@
           (recur (inc n) next-store (conj txns (assoc txn :steps done))))))))
 
 (defn- damaged
-  "Returns the transactions with one list read truncated, or with one transaction's end moved earlier."
+  "Returns the transactions with a random one changed: a list that it read is truncated, or its end is moved to its start. If
+  the chosen transaction has an unknown outcome, nothing changes."
   [txns]
   (let [i (random/below (count txns))
         {:keys [steps type] :as txn} (nth txns i)

@@ -11,7 +11,8 @@
     true (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1 2]]])
     true (in-turn [:info :append ["x" 1]] [:ok :read ["x" []]] [:ok :read ["x" [1]]])
     true (in-turn [:ok :read ["x" []]] [:ok :append ["x" 1]] [:ok :read ["x" [1]]])
-    ;; Invalid: lost, stale, out of order, never appended, duplicated, and applied although rejected.
+    ;; Invalid, in order: a lost append, a stale read, reordered appends, a list that shrinks, two incompatible reads, an
+    ;; element that was never appended, a duplicate element, and a rejected append that was applied.
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1]]])
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [1]]] [:ok :read ["x" [1 2]]])
     false (in-turn [:ok :append ["x" 1]] [:ok :append ["x" 2]] [:ok :read ["x" [2 1]]])
@@ -72,7 +73,7 @@
                                 [:ok :txn [[:append "x" 1]]])
     ["G-single-realtime" 2] (in-turn [:ok :txn [[:append "x" 1]]]
                                      [:ok :txn [[:r "x" []]]])
-    ;; The first transaction misses the second, which ends before the third begins. The third misses the first.
+    ;; T1 does not see T2's append to x. T2 ends before T3 begins. T3 does not see T1's append to y, which closes the cycle.
     ["G2-realtime" 3] (history [0 :invoke :txn [[:r "x" nil] [:append "y" 1]]]
                                [1 :invoke :txn [[:append "x" 1]]]
                                [1 :ok :txn [[:append "x" 1]]]

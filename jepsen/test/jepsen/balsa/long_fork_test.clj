@@ -11,7 +11,8 @@
     true (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{1 2}]])
     true (together [:ok :write [0 1]] [:ok :write [1 2]] [:ok :read [0 #{1}]] [:ok :read [1 #{2}]])
     true (in-turn [:info :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])
-    ;; Invalid: opposite orders, the same among additional reads, and a read that misses an acknowledged write.
+    ;; Invalid, in order: two reads that see writes in opposite orders, such a pair among other reads, and a read that does
+    ;; not see an acknowledged write.
     false (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{2}]])
     false (together [:ok :read [0 #{1}]] [:ok :read [0 #{2 3}]] [:ok :read [0 #{1 2 3}]] [:ok :read [0 #{}]])
     false (in-turn [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])))

@@ -14,7 +14,7 @@
     :unknown []
     :unknown [(add "a" 1) (look ["a" 1])]
     true [(add "a" 1) (add "b" 2) (take-at 3 "a" 1) (look ["b" 2])]
-    ;; Adds and takes with an unknown outcome.
+    ;; Valid: an add or a take with an unknown outcome may or may not take effect.
     true [(add "a" 1) [:info :add [nil 2]] (take-at 4 "a" 1) (look ["b" 2])]
     true [(add "a" 1) [:info :add [nil 2]] (take-at 4 "a" 1) (look)]
     true [(add "a" 1) (add "b" 2) (take-at 3 "a" 1) [:info :take ["b" 2]] (look)]

@@ -25,7 +25,7 @@
     :unknown sharing
     :unknown [(reader 1 [0 5] 3 nil) (writer 5 [7 8] 6)]
     true (conj sharing (writer 5 [7 8] 6))
-    ;; The writer joined the queue while the reader still held the lock.
+    ;; Valid: the writer received its token while the reader still held the lock, but wrote only afterwards.
     true (conj sharing (reader 10 [10 12] 12) (writer 11 [13 14] 13))
 
     #{:writer-not-alone} (conj sharing (writer 5 [4 8] 6))

@@ -17,7 +17,8 @@
   (assoc op :time (* ms 1000000)))
 
 (def ^:private run
-  "A history with probes that succeed at 10 and 500 ms, one that never completes, and a kill from 100 to 300 ms."
+  "A history with a kill from 100 to 300 ms, and four probes. Two probes succeed, at 10 and 500 ms. One has an unknown
+  outcome, and one never completes."
   (map-indexed #(assoc %2 :index %1)
                [(at 5 {:process 3, :type :invoke, :f :probe})
                 (at 10 {:process 3, :type :ok, :f :probe})

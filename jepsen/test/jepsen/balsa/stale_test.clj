@@ -18,7 +18,8 @@
     true 4 "1" 2 9
     true 1 nil nil 9
     true 9 "3" 7 9
-    ;; Invalid: older than the reported revision, newer than it, a wrong value, and a value from the future.
+    ;; Invalid, in order: an outdated value, a missing key, a value newer than the reported revision, a wrong value, and a
+    ;; value whose write began after the read ended.
     false 5 "1" 2 9
     false 3 nil nil 9
     false 4 "2" 5 9
