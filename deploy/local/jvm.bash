@@ -12,7 +12,7 @@ EXIT_NO_JAVA=3
 # Without a locale, as under cron, the JVM cannot handle non-ASCII file names. If C.UTF-8 is not installed, this has no effect.
 LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
-  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # lock, elect and pull restore the locale for their commands.
+  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # Lets balsa lock, elect and pull restore the caller's locale.
   { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi
 
@@ -53,7 +53,7 @@ find_java() {
     [[ ! $JAVA_BUILD =~ $in_output ]] || version=${BASH_REMATCH[1]}
   fi
   JAVA_MAJOR=${version%%[.-]*}
-  # Up to Java 8 the version began with "1.".
+  # Up to Java 8, the version began with "1.", so JAVA_MAJOR is 1 and the minimum version check fails as it should.
   [[ $JAVA_MAJOR =~ ^[0-9]+$ ]] || die $EXIT_NO_JAVA "cannot determine the version of $JAVA"
   ((JAVA_MAJOR >= JAVA_MIN)) || die $EXIT_NO_JAVA "$JAVA is Java $version; Balsa needs $JAVA_MIN or later"
   JAVA_VERSION=$version
@@ -74,15 +74,16 @@ COLLECTOR=$(collector_flag Serial)
 # - Survivor spaces may fill to 85%; the default leaves half of each unused.
 # - The optimizing compiler's thresholds for loops are four times the default. Otherwise, servers that share a few cores spend
 #   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
-# - It inlines only small methods. By default, it compiles the same long call chains into each of their callers, which takes half
-#   of a busy server's CPU time for more than a minute after a start or a failover.
+# - The optimizing compiler inlines only small methods. By default, it compiles the same long call chains into each caller. That
+#   takes half of a busy server's CPU time for more than a minute after a start or a failover.
 # - Direct memory holds the key index (20 to 40 bytes per key) and must fit as many keys as the default quota allows.
 SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
-# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21.0.1). Older
-# updates do not know the flag. Up to 17.0.11 and 21.0.2 it is experimental, and the JVM rejects it unless it is unlocked first.
+# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system. The flag exists since JDK
+# 17.0.9 and 21.0.1; IgnoreUnrecognizedVMOptions lets older updates start anyway. Up to 17.0.11 and 21.0.2, the flag is
+# experimental and must be unlocked first.
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
 
 # Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
@@ -130,7 +131,7 @@ launch_code() {
   esac
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
-    # If the first argument is an option, the command is unknown here and may be one of these three.
+    # If the first argument is an option, the command is unknown here and may be lock, elect or pull.
     [[ $1 != lock && $1 != elect && $1 != pull && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
   fi
   printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"

@@ -105,7 +105,7 @@ export async function getEvenIfStale(path, parameters) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
-  // Proxies do not retry a POST. Its content type passes the cross-site check even if a proxy changes the Host header.
+  // Uses POST, which proxies do not retry. This content type passes the cross-site check even if a proxy changes the Host header.
   const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
   return parse(await response.text());

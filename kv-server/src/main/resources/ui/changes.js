@@ -8,8 +8,8 @@ const GULP_MILLIS = 100;
 const AGAIN_MILLIS = 2_000;
 
 /**
- * Watches a prefix until stopped, and reconnects after an outage. Disconnects while the page is hidden, which frees one of the
- * browser's few connections to the server and saves the server work.
+ * Watches a prefix until stopped, or until the server rejects the watch with a 4xx status other than 429. Reconnects after an
+ * outage. Disconnects while the page is hidden, to free one of the browser's few connections and to reduce server load.
  *
  * @param {string} prefix
  * @param {(events: WatchEvent[]) => void} tell

@@ -13,7 +13,7 @@ const LINE_CHARACTERS_MAX = 100_000;
 /** @typedef {{ mark: ' ' | '-' | '+', text: string }} Line */
 
 /**
- * Binary values are compared as hex dumps.
+ * Returns an element that shows the difference between two values. Binary values are compared as hex dumps.
  *
  * @param {KeyValue | null} before null: the key did not exist
  * @param {KeyValue | null} after
@@ -54,7 +54,7 @@ function linesOf(item) {
 }
 
 /**
- * Returns all lines of both texts, aligned by their longest common subsequence.
+ * Returns all lines of both texts, aligned by their longest common subsequence unless the changed region is too large.
  *
  * @param {string[]} before
  * @param {string[]} after

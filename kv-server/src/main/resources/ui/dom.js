@@ -7,8 +7,8 @@
 /** @typedef {Record<string, string | number | boolean | null | ((event: any) => void)>} Attributes */
 
 /**
- * Creates an element. A function attribute adds a listener (`onclick`), true sets an empty attribute, and null or false omits
- * it.
+ * Creates an element. An attribute whose value is a function, such as `onclick`, adds a listener. The value true sets an empty
+ * attribute, and null or false omits the attribute.
  *
  * @template {keyof HTMLElementTagNameMap} K
  * @param {K} tag

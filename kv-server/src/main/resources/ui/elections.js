@@ -27,7 +27,7 @@ export function electionList() {
     const limit = STEPS[step] ?? 1000;
     /** @type {{ elections: Election[], unreachable: Unreachable[] }} */
     const answer = await get('v1/cluster/elections', { limit });
-    latest = answer.elections.find((election) => election.leader !== null); // A failed pre-vote is listed under the next term.
+    latest = answer.elections.find((election) => election.leader !== null); // Skips elections without a winner, such as failed pre-votes.
     more.hidden = answer.elections.length < limit || step === STEPS.length - 1;
     const silent = answer.unreachable.map((server) => server.node);
     text(missing, silent.length > 0 ? `This history may be incomplete because ${list(silent)} did not respond.` : '');

@@ -13,7 +13,7 @@ const SHOWN_MAX = 30;
 
 /**
  * @param {string} prefix
- * @param {(keys: string[] | null) => void} changed called with the changed keys, or with null if changes were missed
+ * @param {(keys: string[] | null) => void} changed called with the changed keys, or with null if changes were compacted
  */
 export function feed(prefix, changed) {
   const state = el('span', { class: 'note', role: 'status' }, 'connecting…');

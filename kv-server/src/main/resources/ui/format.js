@@ -74,7 +74,8 @@ export function exactTime(date) {
 }
 
 /**
- * Formats a stored string as one line. Invisible and bidirectional control characters are shown as hexadecimal code points.
+ * Formats a stored string as one line, truncated if it is too long. Newlines and tabs are shown as symbols. Other control
+ * characters, invisible formatting characters and the invalid bytes of binary keys are shown in hexadecimal.
  *
  * @param {string} stored
  * @param {number} [most] the maximum number of characters

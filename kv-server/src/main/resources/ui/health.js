@@ -1,4 +1,4 @@
-/** Turns the health verdict of `/v1/cluster` into a headline. The server computes it, so it is the same as in `balsa status`. */
+/** Turns the health verdict of `/v1/cluster` into a headline. The server computes the verdict, so it matches `balsa status`. */
 
 /**
  * @typedef {object} Health
@@ -10,7 +10,8 @@
  */
 
 /**
- * Behind a load balancer, the response may come from an earlier release that has no verdict.
+ * Returns the headline for a cluster. The verdict is optional, because behind a load balancer the response may come from an
+ * earlier release that reports none.
  *
  * @param {Cluster} cluster
  * @returns {Health}

@@ -1,6 +1,6 @@
 /**
  * The editor for one key. After a conflicting write, it shows the current value above the user's edit, and offers to overwrite
- * it.
+ * the current value.
  */
 
 import { el, fill } from './dom.js';

@@ -7,8 +7,8 @@ import { versionRow } from './version-row.js';
 
 const PAGE_SIZE = 20;
 /**
- * Limits the reloads that wait for a version's timestamp. It is recorded shortly after the write, but old versions never get
- * one.
+ * The maximum number of reloads while the newest version has no timestamp. A timestamp is recorded shortly after the write, but
+ * old versions never get one.
  */
 const RELOADS_FOR_TIME = 5;
 

@@ -10,7 +10,7 @@ import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-/** The polling interval. The watch reports changes immediately; polling is the fallback, as when the token may not watch. */
+/** The polling interval. Polling is the fallback for when the watch is disconnected or the token lacks permission to watch. */
 const EVERY_MILLIS = 2_000;
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
@@ -60,7 +60,10 @@ export function keysView(root, access) {
       }
     },
     close: pane.close,
-    /** Handles a URL change without rebuilding the list if only the selected key changed. Returns whether it did. */
+    /**
+     * Handles a URL change that keeps the view and the prefix, by showing the selected key. Returns true if the change was
+     * handled, and false if the caller must build a new view.
+     */
     follow: () => {
       const isSameList = here().view === 'keys' && prefixNow() === prefix;
       if (isSameList) {

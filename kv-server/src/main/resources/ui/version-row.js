@@ -29,7 +29,7 @@ export function versionRow(initial, mayWrite, finished) {
   const summary = el('summary', {}, `Revision ${number(version.revision)} `, when, ' ', tag, ' ', what);
   const details = el('details', { ontoggle: render }, summary, body);
 
-  /** The diff is computed only for an open row. */
+  /** Renders the row's body. A closed row stays empty, so that its diff is not computed. */
   function render() {
     isConfirming = false;
     fill(body, ...(details.open ? [...change(context), actions()] : []));

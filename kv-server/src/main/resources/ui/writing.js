@@ -89,7 +89,8 @@ async function attempt(key, seen, wanted, change) {
 }
 
 /**
- * Determines the outcome of a write whose response was lost, by reading the key.
+ * Tries to determine the unknown outcome of a write by reading the key. The outcome stays unknown if the key is unchanged or
+ * cannot be read.
  *
  * @param {string} key
  * @param {KeyValue | null} seen
