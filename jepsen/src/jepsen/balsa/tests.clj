@@ -90,7 +90,8 @@
   {:all (keys nemesis/faults), :operator [:backup :compact :transfer]})
 
 (defn with-groups-expanded
-  "Replaces each group in the options' :nemesis with its faults."
+  "Replaces each fault group in :nemesis with those of its faults that are compatible with the options. Keeps the
+  original names in :faults-name."
   [opts]
   (let [expanded (fn [fault] (if-let [group (fault-groups fault)] (sort (remove #(unfit opts %) group)) [fault]))]
     (assoc opts :faults-name (map name (:nemesis opts)), :nemesis (distinct (mapcat expanded (:nemesis opts))))))

@@ -11,7 +11,8 @@
   (set (for [[kind examples] result :when (vector? examples)] kind)))
 
 (defn- holder
-  "Returns an operation that held the lock in this interval. By default, it retried once and abandoned one repeated call."
+  "Returns an operation that held the lock in this interval.
+  By default, one attempt timed out (:abandoned), and one duplicate request failed (:repeated)."
   ([from to]
    (holder from to {}))
   ([from to {:keys [lock abandoned] :or {lock "a", abandoned [:deadline-exceeded]} :as more}]

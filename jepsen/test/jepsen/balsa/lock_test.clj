@@ -5,7 +5,8 @@
             [jepsen.balsa.lock :as lock]))
 
 (defn- hold
-  "Returns an operation that requested, acquired and released the lock at these times, and wrote at these revisions."
+  "Returns an operation with this fencing token that requested, acquired and released the lock at these times. Each
+  write is a revision, or :fence_lost if it was rejected."
   [fence [asked got gave] & writes]
   [:ok :hold ["a" fence] {:me (str "p" fence), :asked (* 1000000 asked), :got (* 1000000 got), :gave (* 1000000 gave),
                           :writing (* 1000000 (dec gave)), :writes (vec writes)}])

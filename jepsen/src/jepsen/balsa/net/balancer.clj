@@ -26,7 +26,7 @@
 
 (defn- pump!
   "Copies one direction of a connection. If (lose?) is true for a chunk, closes the connection instead of forwarding it.
-  During a cut, both data and the end of the stream are held back."
+  During a partition (see cut!), delays both data and the end of the stream."
   [{:keys [healed] :as balancer} ^Socket from ^Socket to lose?]
   (try
     (.setTcpNoDelay to true)

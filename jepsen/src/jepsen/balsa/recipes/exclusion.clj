@@ -50,8 +50,10 @@
         (< (* expiry-ms 1000000) (- got all-dead stalled)))))
 
 (defn check
-  "Checks a history. (anomalies {:tries :holds :looks}) returns the anomalies that are specific to the recipe. Without
-  anomalies, the result is :unknown unless a late write was rejected and the final :look reads succeeded."
+  "Checks a history for violations of mutual exclusion. The function `anomalies` finds those that are specific to the
+  recipe, given all attempts (:tries), the successful ones (:holds) and the successful state reads (:looks). A
+  history without violations is valid if a write was rejected because its grant had ended and all final reads
+  succeeded; otherwise it is :unknown."
   [{:keys [permits ttl-ms]} anomalies history]
   (let [{tries :hold, looks :look} (group-by :f (history/completions history))
         tries (concat tries (keep :again tries))

@@ -98,8 +98,8 @@
                       write))))
 
 (defn- use!
-  "Tells the holder to write, and then waits or injects its fault. Unless the fault killed the holder, tells it to write
-  again and to release. Returns the grant with the results."
+  "Makes the holder write, write again and release its grant. Injects the operation's :fault if its stage is :holding;
+  a killed holder stops after the first write. Returns the grant with its :writes and release time (:gave)."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
         stay? (contains? #{:pause :cut :drop} kind)

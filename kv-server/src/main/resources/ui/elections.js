@@ -53,7 +53,7 @@ function withTimes(elections, cluster) {
     }
     const wasMissed = election.leader !== null && election.durationMillis === null;
     const ledMillis = election.leader && !wasMissed && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
-    // After a restart, it is unknown when the previous leader stopped.
+    // The previous leadership's end is unknown if no reachable server saw this election, or if a server's startup caused it.
     until = wasMissed || election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
     return { election, ledMillis, isPreVote: false, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
   });

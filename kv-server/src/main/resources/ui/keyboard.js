@@ -1,4 +1,4 @@
-/** Keyboard shortcuts and their help dialog. Single-key shortcuts are ignored while a text field has the focus. */
+/** Keyboard shortcuts and their help dialog. Single-key shortcuts except Escape are ignored while a form field has the focus. */
 
 import { el } from './dom.js';
 

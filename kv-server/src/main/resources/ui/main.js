@@ -12,7 +12,7 @@ import { setTitle, showClusterName } from './title.js';
 import { keepToken, token } from './token.js';
 import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 
-/** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow`: true if it handled the new URL */
+/** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow` returns whether the view handled a URL change */
 
 /** @type {Record<string, (root: Element, access: Access) => View>} */
 const VIEWS = { cluster: clusterView, keys: keysView, locks: locksView };
