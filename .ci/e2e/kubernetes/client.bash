@@ -9,6 +9,7 @@ apiVersion: v1
 kind: Pod
 metadata: {name: client}
 spec:
+  nodeName: node0
   restartPolicy: Never
   terminationGracePeriodSeconds: 1
   containers:
@@ -25,6 +26,8 @@ END
   await 120 "the client's first write" client_saw 1
 }
 
+last_write() { kubectl logs client | awk '$1 == "wrote" { value = $2 } END { print value }'; }
+
 client_saw() { kubectl logs client >client.log && grep -qx "saw $1" client.log; }
 
 # undisturbed WHAT COMMAND…: runs the command, after which the client must still write and watch, and report no violation.
@@ -32,7 +35,7 @@ undisturbed() {
   local written
   announce "$1"
   "${@:2}"
-  written=$(kubectl logs client | awk '$1 == "wrote" { value = $2 } END { print value }')
+  written=$(last_write)
   await 60 "the client's next writes and events" client_saw $((written + 5))
   tail -n "+$((checked_lines + 1))" client.log |
     awk '$1 == "wrote" { n++; if ($3 > most) most = $3 } END { print "  " n " writes; the slowest took " most " ms" }'

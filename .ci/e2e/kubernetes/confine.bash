@@ -1,19 +1,24 @@
 # shellcheck shell=bash
-# Keeps the node from changing the machine. Sourced, not run.
+# Keeps the test cluster from changing the machine. Sourced, not run.
 
 CONTROLLERS=(cpu cpuacct cpuset memory devices freezer blkio pids)
-UNSHARE=(unshare --mount --net --pid --uts --ipc --cgroup --fork --kill-child --mount-proc)
+UNSHARE=(unshare --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc)
 cgroups=()
 
 own_cgroup() { echo "/sys/fs/cgroup/$1$(awk -F: -v name="$1" '$2 ~ "(^|,)" name "(,|$)" { print $3 }' /proc/self/cgroup)"; }
 
 check_machine() {
   local controller cannot='Kubernetes cannot run on this machine'
-  "${UNSHARE[@]}" true || fail "$cannot: it needs root, and permission to create namespaces"
+  "${UNSHARE[@]}" --net true || fail "$cannot: it needs root, and permission to create namespaces"
   for controller in "${CONTROLLERS[@]}"; do
     [[ -w $(own_cgroup "$controller")/tasks ]] || fail "$cannot: it needs cgroup v1, with a writable $controller controller"
   done
   unshare --net test -e /proc/sys/net/bridge/bridge-nf-call-iptables || fail "$cannot: the kernel module br_netfilter is not loaded"
+}
+
+create_cgroup() {
+  mkdir -p "$1"
+  [[ $1 != /sys/fs/cgroup/cpuset/* ]] || cp "$1"/../cpuset.{cpus,mems} "$1"
 }
 
 # The new cgroups are below the caller's, whose limits therefore still apply.
@@ -22,8 +27,7 @@ create_cgroups() {
   for controller in "${CONTROLLERS[@]}"; do
     group=$(own_cgroup "$controller")/balsa-node-$$
     cgroups+=("$group")
-    mkdir -p "$group"
-    [[ $controller != cpuset ]] || cp "$group"/../cpuset.{cpus,mems} "$group"
+    create_cgroup "$group"
   done
 }
 
@@ -38,7 +42,7 @@ remove_cgroups() {
 confined() {
   (
     for group in "${cgroups[@]}"; do echo "$BASHPID" >"$group/cgroup.procs"; done
-    exec "${UNSHARE[@]}" catatonit -- "$@"
+    exec "${UNSHARE[@]}" --net catatonit -- "$@"
   ) &
   wait $! # Unlike a foreground command, this lets a trap run immediately.
 }
@@ -56,7 +60,7 @@ hide_machine() {
     mkdir -p ".$path"
     mount --bind ".$path" "$path"
   done
-  # Only the node's cgroups remain visible.
+  # Only the caller's cgroups remain visible.
   umount --recursive /sys
   mount -t sysfs -o ro sysfs /sys
   mount -t tmpfs tmpfs /sys/fs/cgroup

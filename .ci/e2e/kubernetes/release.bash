@@ -2,8 +2,8 @@
 # Operates and inspects the release `balsa`. Sourced by each test, which then runs in a new directory.
 # shellcheck disable=SC2034 # The tests use these variables.
 
-# shellcheck source=.ci/e2e/containers/common.bash
-source "$DEPLOY/../.ci/e2e/containers/common.bash"
+# shellcheck source=.ci/e2e/kubernetes/nodes.bash
+source "$DEPLOY/../.ci/e2e/kubernetes/nodes.bash"
 # shellcheck source=.ci/e2e/runbooks/page.bash
 source "$DEPLOY/../.ci/e2e/runbooks/page.bash"
 
@@ -18,7 +18,7 @@ tar -xzf "$DEPLOY"/package/target/balsa-*.tar.gz -C cli --strip-components=1
 PATH=$PWD/cli/bin:$PATH
 
 describe_failure() {
-  kubectl get pods,pvc -o wide
+  kubectl get nodes,pods,pvc -o wide
   kubectl events | tail -n 20
   kubectl logs -l "$SERVERS" --prefix --tail 30
   kubectl logs client --timestamps | grep -vE ' (saw|wrote) ' | tail -n 20
@@ -48,8 +48,12 @@ leader() { ask 0 /v1/cluster | jq -e '.leader[1:] | tonumber - 1'; }
 
 pod_field() { kubectl get pod "balsa-$1" -o "jsonpath={$2}"; }
 
+node_of() { pod_field "$1" .spec.nodeName; }
+
 # signal ORDINAL SIGNAL: signals the server from outside its container.
-signal() { ctr --namespace k8s.io task kill --signal "$2" "$(pod_field "$1" '.status.containerStatuses[0].containerID' | cut -d/ -f3)"; }
+signal() {
+  on "$(node_of "$1")" ctr --namespace k8s.io task kill --signal "$2" "$(pod_field "$1" '.status.containerStatuses[0].containerID' | cut -d/ -f3)"
+}
 
 is_settled() {
   [[ $(kubectl get pods -l "$SERVERS" -o json |
@@ -59,6 +63,16 @@ is_settled() {
 
 # settle COUNT [SECONDS]: waits for exactly that many ready pods, all of them working voters.
 settle() { await "${2:-300}" "$1 servers" is_settled "$1"; }
+
+# change_defaults SED-SCRIPT: edits a copy of values.yaml, which the runbook's commands then install.
+change_defaults() {
+  if [[ -L deploy ]]; then
+    rm deploy
+    mkdir deploy
+    cp -r "$DEPLOY/helm" deploy
+  fi
+  sed -i -e "$1" deploy/helm/values.yaml
+}
 
 set_values() { helm upgrade balsa deploy/helm --reuse-values --set "$1" >/dev/null; }
 
