@@ -156,3 +156,28 @@ tests:
         exp_samples:
           - {labels: '{job="failed"}', value: 1}
           - {labels: '{job="expired"}', value: 1}
+  - name: only a node with several voters, without which there is no majority
+    interval: 15s
+    input_series:
+      - {series: 'balsa_voter_location{job="together", instance="n1", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="together", instance="n2", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="together", instance="n3", node_name="y"}', values: "1x40"}
+      - {series: 'balsa_raft_voters{job="together", instance="n1"}', values: "3x40"}
+      - {series: 'balsa_voter_location{job="five", instance="n1", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="five", instance="n2", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_raft_voters{job="five", instance="n1"}', values: "5x40"}
+      - {series: 'balsa_voter_location{job="single", instance="n1", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_raft_voters{job="single", instance="n1"}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="undeclared", instance="n1", node_name=""}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="undeclared", instance="n2", node_name=""}', values: "1x40"}
+      - {series: 'balsa_raft_voters{job="undeclared", instance="n1"}', values: "3x40"}
+      - {series: 'balsa_voter_location{job="learner", instance="n1", node_name="x"}', values: "1x40"}
+      - {series: 'balsa_voter_location{job="learner", instance="n2", node_name="x"}', values: "0x40"}
+      - {series: 'balsa_raft_voters{job="learner", instance="n1"}', values: "3x40"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: BalsaSharedNode}
+      - eval_time: 6m
+        alertname: BalsaSharedNode
+        exp_alerts:
+          - exp_labels: {severity: warning, job: together, node_name: x}
+            exp_annotations: {summary: "together: the loss of node x would stop the cluster; run each server on a separate node"}

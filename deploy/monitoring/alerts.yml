@@ -59,6 +59,15 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }}: the server is running, but has no contact with the leader"}
+      - alert: BalsaSharedNode
+        # Like the finding shared-node: one node has several voters, and the others are no majority.
+        expr: >-
+          2 * (sum by (cluster, namespace, job, node_name) (balsa_voter_location{node_name!=""}) > 1)
+          >= on (cluster, namespace, job) group_left () max by (cluster, namespace, job) (balsa_raft_voters)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the loss of node {{ $labels.node_name }} would stop the cluster; run each server on a separate node"
       - alert: BalsaSlowWrites
         expr: >-
           sum by (cluster, namespace, job) (rate(balsa_proposals_commit_seconds_sum[5m]))

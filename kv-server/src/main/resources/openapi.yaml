@@ -4326,6 +4326,8 @@ components:
           enum: ['on', 'off', turned_off]
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
+        nodeName: {description: "The value of `--node-name`, or empty.", type: string}
+        zone: {description: "The value of `--zone`, or empty.", type: string}
         data:
           description: |
             `current` if this server has applied what was committed a few seconds ago, `missing` if its data files were

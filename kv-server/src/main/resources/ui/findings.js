@@ -3,7 +3,7 @@
 import { el, rows, text } from './dom.js';
 
 /** Findings that currently affect requests, fault tolerance or security, most urgent first. */
-const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'duplicate-server', 'authentication-off'];
+const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'shared-node', 'two-voters', 'duplicate-server', 'authentication-off'];
 /** Low-priority findings. Those in neither list, such as the findings of a newer release, rank between the two lists. */
 const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
 

@@ -39,6 +39,7 @@ public final class HealthCheck {
 
     static final String DOWN = "member-down";
     static final String CUT_OFF = "member-cut-off";
+    static final String TWO_VOTERS = "two-voters";
 
     private static final String NOT_CAUGHT_UP = "the server has not yet applied the committed entries";
     private static final String CLUSTER = "the cluster";
@@ -139,8 +140,11 @@ public final class HealthCheck {
                 "no-leader",
                 observer,
                 "the server is waiting for the other servers",
-                "Start all servers listed in --peers. If this server was started with --join, set BALSA_ENDPOINTS to the cluster's URLs and run: balsa member add "
-                        + observer + "=" + observerAddress()));
+                release()
+                        .map(HelmRelease::withoutMajority)
+                        .orElse(
+                                "Start all servers listed in --peers. If this server was started with --join, set BALSA_ENDPOINTS to the cluster's URLs and run: balsa member add "
+                                        + observer + "=" + observerAddress())));
         return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
     }
 
@@ -191,6 +195,10 @@ public final class HealthCheck {
     private String observerAddress() {
         Report own = observations.reports().get(observations.observer());
         return own != null && own.status().has("raftAddress") ? own.status().text("raftAddress") : "HOST:PORT";
+    }
+
+    private Optional<HelmRelease> release() {
+        return HelmRelease.of(observerAddress());
     }
 
     private static Finding duplicate(Observations.Duplicate duplicate) {
@@ -410,6 +418,20 @@ public final class HealthCheck {
                 .toList());
         findings.addAll(brokenLinks);
         int tolerance = Math.max(0, links.reliableVotes(working) - majority);
+        Optional<Finding> shared = new SharedLocations(
+                        voterStatuses().stream()
+                                .filter(status -> working.contains(status.text("id")))
+                                .toList(),
+                        majority)
+                .finding();
+        shared.ifPresent(findings::add);
+        if (voters.size() == 2 && observations.members().stream().noneMatch(Member::isJoining)) {
+            findings.add(new Finding(
+                    TWO_VOTERS,
+                    CLUSTER,
+                    "it tolerates no failure, because a majority needs both of its voters",
+                    "Add a third server."));
+        }
         boolean isDegraded = !brokenLinks.isEmpty()
                 || findings.stream().anyMatch(ServerChecks::degradesService)
                 || states.values().stream().anyMatch(state -> state != MemberState.UP && state != MemberState.UNKNOWN);
@@ -417,7 +439,10 @@ public final class HealthCheck {
         return result(
                 isDegraded ? Verdict.DEGRADED : otherwise,
                 tolerance,
-                (brokenLinks.isEmpty() ? "" : "A link between followers is down. ") + summary(tolerance));
+                (brokenLinks.isEmpty() ? "" : "A link between followers is down. ")
+                        + summary(tolerance)
+                        + shared.map(finding -> " The loss of " + finding.where() + " would stop it.")
+                                .orElse(""));
     }
 
     private boolean respondsToLeaderButNotToObserver(String id) {
@@ -428,6 +453,10 @@ public final class HealthCheck {
     }
 
     private String withoutMajority() {
+        return release().map(HelmRelease::withoutMajority).orElseGet(this::restartOrRecover);
+    }
+
+    private String restartOrRecover() {
         return "Restart the servers that are down. If they are running, " + observations.observer()
                 + " is partitioned from them, or is rejected as a copy: query another server."
                 + " Only if a majority has permanently lost or quarantined its data, follow \"Recover from the loss of a majority\" in docs/operating/runbooks."
@@ -456,6 +485,7 @@ public final class HealthCheck {
     }
 
     private ClusterHealth result(Verdict verdict, int tolerance, String summary) {
+        release().ifPresent(release -> findings.replaceAll(release::adapt));
         return new ClusterHealth(verdict, tolerance, summary, states, findings);
     }
 }

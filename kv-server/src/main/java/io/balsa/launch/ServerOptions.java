@@ -2,6 +2,7 @@ package io.balsa.launch;
 
 import io.balsa.cli.settings.Settings;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.health.Location;
 import io.balsa.logging.Logging;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
@@ -109,6 +110,20 @@ public final class ServerOptions {
                     + " With --join, a new server adopts the id of the cluster that adds it."
                     + " Default: the id in the data directory, otherwise balsa")
     private @Nullable String clusterId;
+
+    @Option(
+            names = "--node-name",
+            paramLabel = "NAME",
+            description = "Machine or Kubernetes node that runs this server. If the loss of one node would stop"
+                    + " the cluster, its health reports that. Default: not set")
+    private String nodeName = "";
+
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description = "Availability zone of this server. If the servers are in several zones, and the loss"
+                    + " of one would stop the cluster, its health reports that. Default: not set")
+    private String zone = "";
 
     @Option(
             names = "--preset",
@@ -330,6 +345,7 @@ public final class ServerOptions {
                             raftAddress,
                             advertised(configured.getOrDefault(self, raftAddress), raftAddress),
                             etcd.config()),
+                    new Location(nodeName, zone),
                     tls.config(),
                     perClient.connectionsMax(),
                     perClient.limits(),

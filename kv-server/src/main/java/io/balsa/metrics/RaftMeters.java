@@ -1,5 +1,6 @@
 package io.balsa.metrics;
 
+import io.balsa.health.Location;
 import io.balsa.health.Vitals;
 import io.balsa.node.NodeStatus;
 import io.micrometer.core.instrument.Timer;
@@ -50,6 +51,25 @@ public final class RaftMeters {
         comparisons(status);
         HistoryMeters.register(meters, () -> status.get().state().history());
         peers = new PeerGauges(meters.registry, status);
+    }
+
+    /** Registers the meters that show how the voters are spread. Call it once. */
+    public void voters(Supplier<NodeStatus> status, Location location) {
+        gauge(
+                "balsa.raft.voters",
+                "Number of voters in the cluster",
+                status,
+                s -> s.membership().voters().size());
+        meters.gauge(
+                "balsa.voter.location",
+                "1 if this server is a voter, otherwise 0, with its node and zone",
+                null,
+                status,
+                s -> s.membership().isVoter(s.id()) ? 1 : 0,
+                "node_name",
+                location.nodeName(),
+                "zone_name",
+                location.zone());
     }
 
     /** Registers the meters that stay current while the Raft thread is blocked. Call it once. */

@@ -218,6 +218,7 @@ public final class Server implements AutoCloseable {
 
     private void registerMetrics(int quarantineCount, ExposureCheck exposure) {
         metrics.raft().node(raftThread::status);
+        metrics.raft().voters(raftThread::status, config.location());
         metrics.raft().vitals(vitals::vitals);
         metrics.store().sizes(this::storeSizes, quarantineCount);
         metrics.store()
@@ -320,6 +321,7 @@ public final class Server implements AutoCloseable {
                         config.access().authEnabled(),
                         tls::expiry,
                         listeners.raftAddress().toString(),
+                        config.location(),
                         config.sharedSettings(),
                         shared.budgets()::connections,
                         shared.budgets().limits().connectionsMax()),

@@ -308,4 +308,71 @@ class HealthCheckTest {
         progress("n3", 0, 2_000);
         assertThat(check()).isEqualTo("unknown 1 [not-checked n3]");
     }
+
+    private void place(String field, String... names) {
+        for (int i = 0; i < names.length; i++) {
+            status("n" + (i + 1)).put(field, names[i]);
+        }
+    }
+
+    @Test
+    void nodeWithAMajorityIsReportedWithoutChangingTheVerdictOrTheTolerance() {
+        place("nodeName", "x", "x", "y", "y", "z");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        place("nodeName", "x", "x", "y", "y", "y");
+        assertThat(check()).isEqualTo("healthy 2 [shared-node node y]");
+        assertThat(health().summary()).endsWith("2 voter failures. The loss of node y would stop it.");
+        assertThat(health().findings().get(0).what()).endsWith("n3, n4, n5");
+    }
+
+    @Test
+    void nodeWithTwoOfFiveVotersIsReportedWhileAnotherVoterIsDown() {
+        place("nodeName", "x", "x", "y", "z", "w");
+        stop("n5");
+        progress("n5", 0, 3_010);
+        assertThat(check()).isEqualTo("degraded 1 [member-down n5, shared-node node x]");
+    }
+
+    @Test
+    void serversWithoutALocationAndLearnersShareNoNode() {
+        place("nodeName", "x", "x", "", "");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        place("nodeName", "x", "y", "z", "x", "x");
+        members.replaceAll(member -> new Member(
+                member.id(), member.id().compareTo("n4") < 0, false, member.directoryId(), member.raftAddress()));
+        assertThat(check()).isEqualTo("healthy 1 []");
+    }
+
+    @Test
+    void zoneWithAMajorityIsReportedOnlyIfThereAreSeveralZones() {
+        place("zone", "a", "a", "a", "a", "a");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        place("zone", "a", "a", "b", "b", "c");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        place("zone", "a", "a", "a", "b", "c");
+        assertThat(check()).isEqualTo("healthy 2 [shared-zone zone a]");
+    }
+
+    @Test
+    void twoVotersAreReportedUnlessAThirdIsJoining() {
+        members.subList(2, 5).clear();
+        List.of("n4", "n5").forEach(followers::remove);
+        members.add(new Member("n3", false, true, "d3", "host:3"));
+        assertThat(check()).isEqualTo("degraded 0 [member-behind n3]");
+        members.remove(2);
+        followers.remove("n3");
+        assertThat(check()).isEqualTo("healthy 0 [two-voters the cluster]");
+    }
+
+    @Test
+    void clusterOfTheHelmChartGetsTheChartsRemedies() {
+        stop("n5");
+        progress("n5", 0, 3_010);
+        status("n2").put("raftAddress", "store-1.other-servers.prod.svc:9081");
+        assertThat(health().findings().get(0).mend()).contains("balsa member remove n5");
+        status("n2").put("raftAddress", "my-store-1.my-store-servers.prod.svc:9081");
+        assertThat(health().findings().get(0).mend())
+                .contains("the pod my-store-4", "Replace a lost node")
+                .doesNotContain("member remove");
+    }
 }

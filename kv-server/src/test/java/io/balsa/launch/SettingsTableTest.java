@@ -91,7 +91,7 @@ final class SettingsTableTest {
     private String sample(String setting, LocalNode node) throws IOException {
         return switch (setting) {
             case "--id" -> "n7";
-            case "--cluster-id", "--raft-tls-names" -> "other";
+            case "--cluster-id", "--raft-tls-names", "--node-name", "--zone" -> "other";
             case "--peers" -> node.id + "=" + node.raft + ",n9=127.0.0.1:" + Ports.free();
             case "--join", "--auth", "--tls-client-auth", "--tls-optional", "--read-leases" -> "true";
             case "--data-dir", "--audit-log", "--operator-token" -> file(setting.substring(2));

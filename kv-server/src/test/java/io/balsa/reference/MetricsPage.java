@@ -2,6 +2,7 @@ package io.balsa.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.health.Location;
 import io.balsa.health.Vitals;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -115,6 +116,7 @@ final class MetricsPage {
             metrics.watches(() -> 0, () -> 0, () -> 0);
             metrics.openPorts(() -> 0);
             metrics.droppedLogLines(() -> 0);
+            metrics.raft().voters(MetricsPage::leaderStatus, new Location("node", "zone"));
             metrics.raft().vitals(() -> Vitals.INITIAL);
             return metrics.scrape(null).text();
         }

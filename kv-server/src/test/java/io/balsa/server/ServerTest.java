@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.admission.ClientLimits;
+import io.balsa.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;
@@ -62,6 +63,7 @@ final class ServerTest {
                                 HostAndPort.create("127.0.0.1", 0),
                                 HostAndPort.create("127.0.0.1", 0),
                                 ServerConfig.Etcd.OFF),
+                        Location.UNKNOWN,
                         ServerConfig.Tls.NONE,
                         ClientLimits.DERIVED,
                         ClientLimits.DEFAULT,

@@ -83,6 +83,8 @@ public final class ServerJson {
         json.field("authentication", authentication());
         json.nullable("certificateExpiresAt", local.certificateExpiry().get());
         json.nullable("raftAddress", local.raftAddress());
+        json.field("nodeName", local.location().nodeName());
+        json.field("zone", local.location().zone());
         json.field("connections", local.connections().getAsInt());
         json.field("connectionsMax", local.connectionsMax());
         Vitals vitals = cluster.vitals().get();

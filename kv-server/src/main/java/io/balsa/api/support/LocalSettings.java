@@ -1,5 +1,6 @@
 package io.balsa.api.support;
 
+import io.balsa.health.Location;
 import io.balsa.http.HttpConfig;
 import java.time.Instant;
 import java.util.Collections;
@@ -23,6 +24,7 @@ public record LocalSettings(
         boolean hasAuthSetting,
         Supplier<@Nullable Instant> certificateExpiry,
         @Nullable String raftAddress,
+        Location location,
         Map<String, String> shared,
         IntSupplier connections,
         int connectionsMax) {
@@ -31,6 +33,14 @@ public record LocalSettings(
     }
 
     public LocalSettings(String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {
-        this(directoryId, hasAuthSetting, certificateExpiry, null, Map.of(), () -> 0, HttpConfig.CONNECTIONS_DEFAULT);
+        this(
+                directoryId,
+                hasAuthSetting,
+                certificateExpiry,
+                null,
+                Location.UNKNOWN,
+                Map.of(),
+                () -> 0,
+                HttpConfig.CONNECTIONS_DEFAULT);
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.health.Finding;
+import io.balsa.health.HelmRelease;
 import io.balsa.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,13 +77,16 @@ final class ClusterCheck {
                 .filter(member -> member.text("role").equals("voter"))
                 .toList();
         if (!voters.isEmpty() && voters.size() % 2 == 0) {
-            diagnosis.finding(
+            Finding even = new Finding(
                     "even-voters",
                     "the cluster",
                     voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
                     survey.hasLeader()
                             ? "To make the number of voters odd, add a server, or remove one with 'balsa member remove ID'."
                             : "Once the cluster has a leader again, make the number of voters odd.");
+            diagnosis.finding(HelmRelease.of(voters.get(0).text("raftAddress"))
+                    .map(release -> release.adapt(even))
+                    .orElse(even));
         }
         Set<String> hosts = voters.stream()
                 .map(voter -> voter.text("raftAddress").replaceFirst(":[0-9]*$", ""))

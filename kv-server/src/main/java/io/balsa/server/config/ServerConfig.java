@@ -1,6 +1,7 @@
 package io.balsa.server.config;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;
@@ -33,6 +34,7 @@ public record ServerConfig(
         NodeId id,
         Cluster cluster,
         Addresses addresses,
+        Location location,
         Tls tls,
         int connectionsMax,
         ClientLimits perClient,
@@ -69,6 +71,7 @@ public record ServerConfig(
                 cluster,
                 new Addresses(
                         http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft(), addresses.etcd()),
+                location,
                 tls,
                 connectionsMax,
                 perClient,

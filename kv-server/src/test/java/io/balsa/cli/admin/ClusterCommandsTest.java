@@ -115,6 +115,16 @@ final class ClusterCommandsTest {
     }
 
     @Test
+    void removalThatLeavesTwoVotersWarns() {
+        terminal.respond(200, MEMBERS);
+        assertThat(terminal.run("member", "remove", "n3")).isZero();
+        assertThat(terminal.out()).doesNotContain("two voters");
+        terminal.respond(200, MEMBERS.replace("learner", "voter"));
+        assertThat(terminal.run("member", "remove", "n3")).isZero();
+        assertThat(terminal.out()).contains("With two voters, the cluster tolerates no failure");
+    }
+
+    @Test
     void membersAreShownAddedRemovedAndPromoted() {
         terminal.respond(200, MEMBERS);
         terminal.respondOnce("{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\"}");

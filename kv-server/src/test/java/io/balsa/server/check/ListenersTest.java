@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;
@@ -47,6 +48,7 @@ final class ListenersTest {
                         HostAndPort.parseAuthority(raft, -1),
                         HostAndPort.parseAuthority(raftAddress, -1),
                         ServerConfig.Etcd.OFF),
+                Location.UNKNOWN,
                 tls,
                 ClientLimits.DERIVED,
                 ClientLimits.DEFAULT,
