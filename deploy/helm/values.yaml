@@ -53,7 +53,8 @@ auth:
   # client that can reach the servers has full access.
   secretName: ""
 
-# Pod anti-affinity: `preferred` lets servers share a node if there are too few nodes; `required` does not.
+# Use `required` in production: it needs a node for each server. `preferred` lets servers share a node if none is free, as during
+# a drain, and Balsa then reports the risk. `none` is for a deliberate single-node install, and turns that report off.
 separateNodes: preferred
 # Spreads the servers evenly over zones: `preferred` if possible; `required` leaves a pod pending otherwise.
 # A cluster needs three zones to survive the loss of any one.

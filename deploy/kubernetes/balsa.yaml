@@ -211,6 +211,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: POD_NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            # Kubernetes 1.35 and later copy this label from the node. Without it, the value is empty.
+            - name: POD_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: BALSA_SERVER_CLUSTER_ID
               value: balsa
             # Used by `balsa` commands that run in this container.

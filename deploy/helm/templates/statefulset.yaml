@@ -46,6 +46,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . | quote }}
       {{- end }}
+      {{- if ne .Values.separateNodes "none" }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.separateNodes "required" }}
@@ -63,6 +64,7 @@ spec:
                   matchLabels:
                     {{- include "balsa.selector" . | nindent 20 }}
           {{- end }}
+      {{- end }}
       topologySpreadConstraints:
         {{- range .Values.topologySpreadConstraints }}
         {{- $servers := dict "matchLabels" (include "balsa.selector" $ | fromYaml) }}
@@ -91,6 +93,13 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            {{- if ne .Values.separateNodes "none" }}
+            - name: POD_NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- end }}
+            # Kubernetes 1.35 and later copy this label from the node. Without it, the value is empty.
+            - name: POD_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: BALSA_SERVER_CLUSTER_ID
               value: {{ include "balsa.name" . }}
             # Used by `balsa` commands that run in this container.
