@@ -67,7 +67,7 @@ create_volumes() {
 
 nodes_in() { kubectl get nodes -l "$ZONE_LABEL=$1" -o 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}'; }
 
-zone_of() { kubectl get node "$1" -o json | jq -r --arg label "$ZONE_LABEL" '.metadata.labels[$label]'; }
+zone_of() { kubectl get node "$1" -o json | jq -r --arg key "$ZONE_LABEL" '.metadata.labels[$key]'; }
 
 # on NODE COMMAND…
 on() { nsenter --target "$(<"/run/$1.pid")" --net --mount "${@:2}"; }
