@@ -418,20 +418,9 @@ public final class HealthCheck {
                 .toList());
         findings.addAll(brokenLinks);
         int tolerance = Math.max(0, links.reliableVotes(working) - majority);
-        Optional<Finding> shared = new SharedLocations(
-                        voterStatuses().stream()
-                                .filter(status -> working.contains(status.text("id")))
-                                .toList(),
-                        majority)
-                .finding();
+        Optional<Finding> shared = sharedLocation(working, majority);
         shared.ifPresent(findings::add);
-        if (voters.size() == 2 && observations.members().stream().noneMatch(Member::isJoining)) {
-            findings.add(new Finding(
-                    TWO_VOTERS,
-                    CLUSTER,
-                    "it tolerates no failure, because a majority needs both of its voters",
-                    "Add a third server."));
-        }
+        twoVoters().ifPresent(findings::add);
         boolean isDegraded = !brokenLinks.isEmpty()
                 || findings.stream().anyMatch(ServerChecks::degradesService)
                 || states.values().stream().anyMatch(state -> state != MemberState.UP && state != MemberState.UNKNOWN);
@@ -443,6 +432,24 @@ public final class HealthCheck {
                         + summary(tolerance)
                         + shared.map(finding -> " The loss of " + finding.where() + " would stop it.")
                                 .orElse(""));
+    }
+
+    private Optional<Finding> sharedLocation(List<String> working, int majority) {
+        List<JsonObject> statuses = voterStatuses().stream()
+                .filter(status -> working.contains(status.text("id")))
+                .toList();
+        return new SharedLocations(statuses, majority).finding();
+    }
+
+    private Optional<Finding> twoVoters() {
+        if (voters().size() != 2 || observations.members().stream().anyMatch(Member::isJoining)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                TWO_VOTERS,
+                CLUSTER,
+                "it tolerates no failure, because a majority needs both of its voters",
+                "Add a third server."));
     }
 
     private boolean respondsToLeaderButNotToObserver(String id) {

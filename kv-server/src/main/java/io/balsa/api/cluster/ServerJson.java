@@ -82,9 +82,7 @@ public final class ServerJson {
         json.field("commandVersion", status.membership().commandVersion());
         json.field("authentication", authentication());
         json.nullable("certificateExpiresAt", local.certificateExpiry().get());
-        json.nullable("raftAddress", local.raftAddress());
-        json.field("nodeName", local.location().nodeName());
-        json.field("zone", local.location().zone());
+        location(json);
         json.field("connections", local.connections().getAsInt());
         json.field("connectionsMax", local.connectionsMax());
         Vitals vitals = cluster.vitals().get();
@@ -100,6 +98,12 @@ public final class ServerJson {
         json.beginObject("sharedSettings");
         local.shared().forEach(json::field);
         json.endObject();
+    }
+
+    private void location(JsonBuffer json) {
+        json.nullable("raftAddress", local.raftAddress());
+        json.field("nodeName", local.location().nodeName());
+        json.field("zone", local.location().zone());
     }
 
     private static void sizes(JsonBuffer json, StoreSizes sizes) {
