@@ -75,11 +75,13 @@ final class Dispatcher {
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
         server.setAcceptor(last.channel().parent());
-        ClientBudget budget = stopping
-                ? null
-                : server.budgets().admitOrReserve(last.channel().remoteAddress(), last.channel()::close);
-        if (budget == null) {
+        Runnable close = () -> {
             var unused = last.channel().close();
+        };
+        ClientBudget budget =
+                stopping ? null : server.budgets().admitOrReserve(last.channel().remoteAddress(), close);
+        if (budget == null) {
+            close.run();
             return;
         }
         ConnectionTimeouts timeouts = new ConnectionTimeouts(last.channel(), server.config, nowMillis());

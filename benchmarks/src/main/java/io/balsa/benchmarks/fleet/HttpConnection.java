@@ -59,7 +59,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         streams = isStream;
         var unused = connected.addListener(done -> {
             if (channel.isActive()) {
-                var written = channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), request));
+                var unusedToo = channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), request));
             } else {
                 channel.eventLoop().execute(() -> finish(Reply.FAILED));
             }
