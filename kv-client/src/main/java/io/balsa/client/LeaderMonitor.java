@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves calls away from a paused or partitioned leader, whose connections stay open while the other servers elect a new
@@ -37,9 +38,15 @@ final class LeaderMonitor {
 
     private static final Duration CONFIRMED_PAUSE_MAX = Duration.ofSeconds(10);
 
+    /** During that pause, a new call of the application still starts a search after this many times as long. */
+    private static final int CONFIRMED_SILENCE_TIMES = 2;
+
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A leader that a search has confirmed at the given time, but only slowly. */
+    private record SlowLeader(Endpoint server, long confirmedAtNanos, long tookNanos) {}
 
     private final Endpoints endpoints;
     private final LeaderSearch search;
@@ -50,6 +57,8 @@ final class LeaderMonitor {
     private volatile long armedAtNanos;
     /** The unresponsive servers for which a leader search is running, or has just ended. */
     private final Set<Endpoint> searchingFor = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable SlowLeader slowLeader;
 
     /** Creates a monitor that observes {@code inFlight} and {@code lockWaits}, which the caller keeps up to date. */
     LeaderMonitor(
@@ -116,7 +125,20 @@ final class LeaderMonitor {
         boolean isHarmless = queuedAtNanos == null
                 ? Math.min(silentNanos, nowNanos - waiting.sinceNanos()) < waiting.spareNanos()
                 : silentNanos < (nowNanos - queuedAtNanos) / 2;
-        return isHarmless && !endpoints.isBehind(waiting.on());
+        return (isHarmless || isKnownSlowness(call, waiting, nowNanos)) && !endpoints.isBehind(waiting.on());
+    }
+
+    /** Returns whether a recent search explains the wait. A leader that has stalled once may be about to hang. */
+    private boolean isKnownSlowness(Invocation<?> call, Invocation.Waiting waiting, long nowNanos) {
+        SlowLeader slow = slowLeader;
+        if (slow == null || !slow.server.equals(waiting.on())) {
+            return false;
+        }
+        long pauseNanos = Math.min(CONFIRMED_PAUSE_TIMES * slow.tookNanos, CONFIRMED_PAUSE_MAX.toNanos());
+        boolean isBackground = waiting.spareNanos() > 0 || lockWaits.containsKey(call);
+        boolean isNewSilence = waiting.sinceNanos() - slow.confirmedAtNanos >= 0
+                && nowNanos - waiting.sinceNanos() > CONFIRMED_SILENCE_TIMES * slow.tookNanos;
+        return nowNanos - slow.confirmedAtNanos < pauseNanos && (isBackground || !isNewSilence);
     }
 
     private static long earlier(long one, long other) {
@@ -132,11 +154,13 @@ final class LeaderMonitor {
             long graceEndNanos = startNanos + gracePeriod(unresponsive).toNanos();
             search.find(found -> {
                 Endpoint leader = found.server();
-                if (found.leads()) {
-                    Duration pause = unresponsive.equals(leader) ? confirmedPause(startNanos) : SEARCH_PAUSE;
-                    timer.arm(pause, () -> searchingFor.remove(unresponsive));
-                } else {
+                if (!found.leads()) {
                     searchingFor.remove(unresponsive);
+                } else if (unresponsive.equals(leader)) {
+                    confirmed(unresponsive, startNanos);
+                    searchingFor.remove(unresponsive);
+                } else {
+                    timer.arm(SEARCH_PAUSE, () -> searchingFor.remove(unresponsive));
                 }
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
                     moveFrom(unresponsive, leader, found, graceEndNanos);
@@ -155,12 +179,11 @@ final class LeaderMonitor {
         }
     }
 
-    private Duration confirmedPause(long searchStartNanos) {
-        Duration took = Duration.ofNanos(timer.nanoTime() - searchStartNanos);
+    private void confirmed(Endpoint leader, long searchStartNanos) {
+        long now = timer.nanoTime();
+        long tookNanos = now - searchStartNanos;
         // A prompt response means that the leader is waiting for its disk or its followers, and is not overloaded.
-        return took.compareTo(UNRESPONSIVE_AFTER) < 0
-                ? Duration.ZERO
-                : TimeLimit.min(took.multipliedBy(CONFIRMED_PAUSE_TIMES), CONFIRMED_PAUSE_MAX);
+        slowLeader = tookNanos < UNRESPONSIVE_AFTER.toNanos() ? null : new SlowLeader(leader, now, tookNanos);
     }
 
     /**

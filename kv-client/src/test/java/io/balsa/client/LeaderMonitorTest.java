@@ -304,7 +304,6 @@ final class LeaderMonitorTest {
         assertThat(transfer.get(SOON_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo("n2");
     }
 
-    /** The first one takes in everything and answers nothing until {@link #resumed}. */
     @Test
     void aLongLockWaitCausesFewSearchesAndStillLeavesAHungLeader() throws Exception {
         FakeLocks locks = new FakeLocks();
@@ -330,6 +329,7 @@ final class LeaderMonitorTest {
                 .count();
     }
 
+    /** The first one takes in everything and answers nothing until {@link #resumed}. */
     private void stop() {
         first.script(request -> {
             resumed.await();

@@ -59,4 +59,35 @@ final class LeaderSearchRateTest {
         client.advanceMillis(600);
         assertThat(client.rest()).hasSize(2);
     }
+
+    /** Lets a search take about 300 ms, which starts a pause of 2.4 s. */
+    private void stallOnce() {
+        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        ScriptedCalls.Sent put = client.next("/v1/kv/k");
+        client.advanceMillis(420);
+        confirmTheLeader(client.rest());
+        put.respond(Response.written(2));
+    }
+
+    @Test
+    void aWriteNoticesAHangSoonAfterAStall() {
+        stallOnce();
+        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        client.next("/v1/kv/k");
+        client.advanceMillis(500);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(200);
+        assertThat(client.rest()).hasSize(2);
+    }
+
+    @Test
+    void aRenewalAfterAStallSearchesOnlyOnceAnotherServerHasALaterTerm() {
+        stallOnce();
+        renew(Duration.ofSeconds(5));
+        client.advanceMillis(900);
+        assertThat(client.rest()).isEmpty();
+        client.endpoints.recordTerm(Endpoint.parse(ScriptedCalls.SECOND), 3);
+        client.advanceMillis(50);
+        assertThat(client.rest()).hasSize(2);
+    }
 }
