@@ -63,7 +63,7 @@ final class ServerChecks {
                 open + " of its " + limit + " client connections are in use"
                         + (isFull ? ", so it refuses new clients" : ""),
                 "Raise --max-connections on all servers, with the heap and the limit on open files, or use fewer"
-                        + " clients. See \"Capacity\" in docs/operating/requirements.md."));
+                        + " clients. See \"Connections\" in docs/operating/requirements.md."));
     }
 
     /** @param hasResynced whether the server has caught up with a leader */

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class ConnectionReserveTest {
     private static final String REFUSED = "\"code\":\"too_many_connections\"";
 
-    private final TestServer server = new TestServer(HttpConfig.localhost(0).withLimits(2, ClientLimits.DEFAULT), 1);
+    private final TestServer server =
+            new TestServer(HttpConfig.localhost(0).withLimits(2, new ClientLimits(3, 0, 0)), 1);
     private final List<RawConnection> wires = new ArrayList<>();
 
     @BeforeEach
@@ -129,7 +130,9 @@ final class ConnectionReserveTest {
 
     @Test
     void aClosedConnectionMakesRoomForAnother() throws IOException {
-        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains(REFUSED);
+        for (int i = 0; i < 3; i++) { // Refused connections do not count toward the limit of their address.
+            assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains("this server has reached");
+        }
         wires.get(0).close();
         await().until(() -> metrics().contains("balsa_http_connections 1.0"));
         assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");

@@ -52,7 +52,10 @@ final class Router {
     private final boolean[] hasFailed;
     private final long[] respondedAtNanos;
     private final List<Runnable> searchWaiters = new ArrayList<>();
-    private long nextSearchNanos = System.nanoTime();
+    /** When a search last confirmed a slow leader, and how long it took. */
+    private long confirmedAtNanos = System.nanoTime();
+
+    private long slowSearchNanos;
     private boolean isPolling;
     private int preferred;
     private int leader = NONE;
@@ -108,7 +111,7 @@ final class Router {
                 return;
             }
             int server = leader == NONE ? preferred : leader;
-            SilenceCheck check = new SilenceCheck(server, call.silenceNanos());
+            SilenceCheck check = new SilenceCheck(server, call);
             Future<?> overdue = after(call.attemptNanos(), () -> {
                 check.cancel();
                 failed(server, Reply.FAILED);
@@ -227,30 +230,39 @@ final class Router {
     /** Searches for the leader whenever the server of an attempt has been silent for too long. */
     private final class SilenceCheck {
         private final int server;
-        private final LongSupplier limitNanos;
+        private final Call call;
+        private final long startNanos = System.nanoTime();
         private Future<?> timer;
         private boolean isCancelled;
 
-        SilenceCheck(int server, LongSupplier limitNanos) {
+        SilenceCheck(int server, Call call) {
             this.server = server;
-            this.limitNanos = limitNanos;
-            this.timer = after(limitNanos.getAsLong(), this::check);
+            this.call = call;
+            this.timer = after(call.silenceNanos().getAsLong(), this::check);
         }
 
         private void check() {
             long now = System.nanoTime();
-            long leftNanos = Math.max(limitNanos.getAsLong() - (now - respondedAtNanos[server]), nextSearchNanos - now);
+            long leftNanos =
+                    Math.max(call.silenceNanos().getAsLong() - (now - respondedAtNanos[server]), pauseEndNanos() - now);
             if (leftNanos > 0) {
                 checkIn(leftNanos);
                 return;
             }
             search(() -> {
                 long took = System.nanoTime() - now;
-                if (leader == server && took >= SILENCE_NANOS) {
-                    nextSearchNanos = now + took + Math.min(8 * took, SEARCH_PAUSE_NANOS_MAX);
+                if (leader == server) {
+                    confirmedAtNanos = now + took;
+                    slowSearchNanos = took < SILENCE_NANOS ? 0 : took;
                 }
                 checkIn(SILENCE_NANOS);
             });
+        }
+
+        private long pauseEndNanos() {
+            long end = confirmedAtNanos + Math.min(8 * slowSearchNanos, SEARCH_PAUSE_NANOS_MAX);
+            boolean isNewWrite = call.lane() == Lane.MAIN && startNanos >= confirmedAtNanos;
+            return isNewWrite ? Math.min(end, startNanos + 2 * slowSearchNanos) : end;
         }
 
         private void checkIn(long nanos) {

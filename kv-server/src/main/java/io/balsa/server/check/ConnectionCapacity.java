@@ -14,10 +14,10 @@ import io.balsa.server.config.ServerConfig;
 public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
     static final int DEFAULT_MAX = 20_000;
 
-    /** The heap that a connection with a watch retains. It was measured at 5.5 KB, and TLS adds 5.3 KB. */
+    /** The heap that a connection with a watch retains. It was measured at 5.5 KB, and at up to 14.5 KB with TLS. */
     private static final int PLAIN_BYTES = 6 << 10;
 
-    private static final int TLS_BYTES = 11 << 10;
+    private static final int TLS_BYTES = 14 << 10;
 
     /** Returns the default limit of a standalone server. */
     public int defaultLimit(ServerConfig config) {

@@ -25,7 +25,7 @@ final class ConnectionCapacityTest {
     @CsvSource({
         "250, 64536, false, 20000",
         "250, 64536, true, 12000",
-        "500, 64536, true, 20000",
+        "500, 64536, true, 18285",
         "192, 64536, false, 16384",
         "250, 15000, false, 15000",
         "32, 24, false, 12000"
