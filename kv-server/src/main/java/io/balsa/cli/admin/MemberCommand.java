@@ -55,6 +55,10 @@ public final class MemberCommand {
             return Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
         }
 
+        final PrintWriter err() {
+            return Objects.requireNonNull(spec).commandLine().getErr();
+        }
+
         final void print(MemberTable members) throws IOException {
             PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
             if (options.json()) {
@@ -81,10 +85,15 @@ public final class MemberCommand {
             return options.open();
         }
 
+        /** Warns about the members that the change has left. */
+        void warn(ClusterStatus cluster) {}
+
         @Override
         public final Integer call() throws IOException {
             try (BalsaClient client = open()) {
-                print(new MemberTable(call(client), null));
+                ClusterStatus cluster = call(client);
+                print(new MemberTable(cluster, null));
+                warn(cluster);
             }
             return ExitCodes.OK;
         }
@@ -164,6 +173,16 @@ public final class MemberCommand {
         @Override
         ClusterStatus call(BalsaClient client) {
             return client.removeMember(id, revision);
+        }
+
+        @Override
+        void warn(ClusterStatus cluster) {
+            long voters = cluster.members().stream()
+                    .filter(member -> member.role().equals("voter"))
+                    .count();
+            if (voters == 2 && !options.json()) {
+                err().println("balsa: with two voters, the cluster tolerates no failure; it needs a third");
+            }
         }
     }
 

@@ -61,11 +61,6 @@ record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
         out.println("revision " + cluster.membershipRevision());
         if (health != null) {
             HealthOutput.print(out, health);
-        } else if (cluster.members().stream()
-                        .filter(member -> member.role().equals("voter"))
-                        .count()
-                == 2) {
-            out.println("With two voters, the cluster tolerates no failure. It needs a third.");
         }
     }
 

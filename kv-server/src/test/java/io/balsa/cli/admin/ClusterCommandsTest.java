@@ -118,10 +118,12 @@ final class ClusterCommandsTest {
     void removalThatLeavesTwoVotersWarns() {
         terminal.respond(200, MEMBERS);
         assertThat(terminal.run("member", "remove", "n3")).isZero();
-        assertThat(terminal.out()).doesNotContain("two voters");
         terminal.respond(200, MEMBERS.replace("learner", "voter"));
+        assertThat(terminal.run("member", "add", "n5=127.0.0.1:5")).isZero();
+        assertThat(terminal.out() + terminal.err()).doesNotContain("two voters");
         assertThat(terminal.run("member", "remove", "n3")).isZero();
-        assertThat(terminal.out()).contains("With two voters, the cluster tolerates no failure");
+        assertThat(terminal.err()).contains("with two voters, the cluster tolerates no failure");
+        assertThat(terminal.out()).endsWith("revision 8\n");
     }
 
     @Test
