@@ -51,9 +51,9 @@ public record HelmRelease(String name) {
     }
 
     String withoutMajority() {
-        return "Check the pods of " + name + ". If nodes are lost, follow "
-                + runbook("Replace a lost node") + ". Only if a majority has permanently lost its data, continue with"
-                + " \"Restore or recover\".";
+        return "Check the pods of " + name + ". If they are running, this server may be partitioned from them: query"
+                + " another. If nodes are lost, follow " + runbook("Replace a lost node") + ". Only if a majority has"
+                + " permanently lost or quarantined its data, continue with \"Restore or recover\".";
     }
 
     private String pod(String server) {

@@ -334,6 +334,20 @@ class HealthCheckTest {
     }
 
     @Test
+    void laggingVoterCannotMakeUpForASharedNode() {
+        place("nodeName", "x", "x", "y", "z", "w");
+        progress("n5", 20_000, 10);
+        assertThat(check()).isEqualTo("degraded 1 [member-behind n5, shared-node node x]");
+    }
+
+    @Test
+    void nodeWithOneVoterIsNotSharedEvenWithoutTolerance() {
+        place("nodeName", "v", "w", "x", "y", "z");
+        List.of("n4", "n5").forEach(id -> progress(id, 20_000, 10));
+        assertThat(check()).isEqualTo("degraded 0 [member-behind n4, member-behind n5]");
+    }
+
+    @Test
     void serversWithoutALocationAndLearnersShareNoNode() {
         place("nodeName", "x", "x", "", "");
         assertThat(check()).isEqualTo("healthy 2 []");
@@ -374,5 +388,8 @@ class HealthCheckTest {
         assertThat(health().findings().get(0).mend())
                 .contains("the pod my-store-4", "Replace a lost node")
                 .doesNotContain("member remove");
+        place("nodeName", "x", "x");
+        assertThat(health().findings().get(1).mend()).contains("separateNodes=required", "separateNodes=none");
+        assertThat(new HelmRelease("my-store").withoutMajority()).contains("partitioned", "quarantined");
     }
 }
