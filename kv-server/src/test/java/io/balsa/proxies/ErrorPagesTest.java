@@ -66,7 +66,7 @@ final class ErrorPagesTest {
                         .discovery(false)
                         .writeSessions(hasSessions)
                         .build()) {
-            server.start(LocalNode.SOLE_VOTER);
+            server.start();
             server.awaitReady();
 
             write.accept(client);

@@ -176,7 +176,7 @@ final class ShippedConfigurationsTest {
 
     private LocalNode soleVoter() throws IOException, InterruptedException {
         LocalNode node = node("n1");
-        node.start(LocalNode.SOLE_VOTER);
+        node.start();
         node.awaitReady();
         return node;
     }

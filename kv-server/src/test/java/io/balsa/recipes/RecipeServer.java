@@ -59,8 +59,7 @@ final class RecipeServer implements AutoCloseable {
     }
 
     void start() throws Exception {
-        // A single server has no election to lose, and leases must outlast its restart.
-        node.start("--data-dir=" + data, cluster, "--preset=standard");
+        node.start("--data-dir=" + data, cluster);
     }
 
     void stop() {
