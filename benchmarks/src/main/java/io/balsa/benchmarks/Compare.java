@@ -54,7 +54,8 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue = "balsa,etcd,zookeeper,kafka,redis,mongodb",
             description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
-                    + " plain HTTP/1.1; balsa-other: see --other-balsa-jar; balsa-history: with history on;"
+                    + " plain HTTP/1.1; balsa-other, balsa-other-wrk: see --other-balsa-jar;"
+                    + " FILE.jar: that jar's servers and client; balsa-history: with history on;"
                     + " balsa-release: like balsa-other, with that jar's client; balsa-plain: without write sessions;"
                     + " balsa-unbatched: without batching;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
@@ -339,6 +340,9 @@ public final class Compare implements Callable<Integer> {
         if (together && !rates.isEmpty()) {
             return "--together cannot be combined with --rates.";
         }
+        if (systemNames.stream().map(name -> named(name).name()).distinct().count() < systemNames.size()) {
+            return "--systems has the same name twice. Jars need different file names.";
+        }
         if (flushDelayMillis < 0) {
             return "--flush-delay-ms must not be negative.";
         }
@@ -446,6 +450,11 @@ public final class Compare implements Callable<Integer> {
             return new MeasuredSystem(
                     name, new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap, delay), DriverKind.ZOOKEEPER_ASYNC);
         }
+        if (name.endsWith(".jar")) {
+            Path jar = Path.of(name);
+            String label = "balsa-" + String.valueOf(jar.getFileName()).replaceFirst("\\.jar$", "");
+            return new MeasuredSystem(label, otherBalsa(label, jar), new JarClient(jar, Setting.DEFAULTS));
+        }
         ServerKind balsa = balsa("balsa", balsaJar, balsaJavaOptions);
         ServerKind etcd = new EtcdServers(etcdQuotaBytes);
         ServerKind zooKeeper = new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap);
@@ -473,6 +482,7 @@ public final class Compare implements Callable<Integer> {
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true, null);
+            case "balsa-other-wrk" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, true, null);
             case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD);
             case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC);
             case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true, null);
@@ -486,11 +496,28 @@ public final class Compare implements Callable<Integer> {
     }
 
     private BalsaServers otherBalsa(String name) {
-        return balsa(name, otherBalsaJar, Objects.requireNonNullElse(otherBalsaJavaOptions, balsaJavaOptions));
+        return otherBalsa(name, otherBalsaJar);
+    }
+
+    private BalsaServers otherBalsa(String name, Path jar) {
+        return balsa(name, jar, Objects.requireNonNullElse(otherBalsaJavaOptions, balsaJavaOptions));
     }
 
     private BalsaServers balsa(String name, Path jar, String javaOptions) {
-        return new BalsaServers(name, jar, java, words(javaOptions), words(balsaArguments));
+        return new BalsaServers(name, jar, java, flagsFor(jar, javaOptions), words(balsaArguments));
+    }
+
+    /** Omits an AOT cache that is not named after the jar, because JDK 25.0.3 would run its classes all the same. */
+    static List<String> flagsFor(Path jar, String javaOptions) {
+        String flag = "-XX:AOTCache=";
+        String own = jar.toAbsolutePath().toString().replaceFirst("\\.jar$", "-");
+        return words(javaOptions).stream()
+                .filter(word -> !word.startsWith(flag)
+                        || Path.of(word.substring(flag.length()))
+                                .toAbsolutePath()
+                                .toString()
+                                .startsWith(own))
+                .toList();
     }
 
     private static List<String> words(String line) {

@@ -16,6 +16,8 @@ final class Probe implements Window {
     private @Nullable Usage generatorBefore;
     private @Nullable Usage servers;
     private @Nullable Usage generator;
+    private double compilerSecondsBefore;
+    private double compilerSeconds;
 
     Probe(Cluster cluster) throws IOException {
         this.disk = DiskWrites.of(cluster.directory());
@@ -27,6 +29,8 @@ final class Probe implements Window {
         try {
             serversBefore = cluster.usage().countedBy(disk);
             generatorBefore = Usage.ofThisProcess();
+            compilerSecondsBefore =
+                    Usage.compilerSeconds(ProcessHandle.current().pid());
         } catch (IOException e) {
             throw new UncheckedIOException("a server exited", e);
         }
@@ -40,6 +44,7 @@ final class Probe implements Window {
         try {
             servers = cluster.usage().countedBy(disk).since(serversBefore);
             generator = Usage.ofThisProcess().since(generatorBefore);
+            compilerSeconds = Usage.compilerSeconds(ProcessHandle.current().pid()) - compilerSecondsBefore;
         } catch (IOException e) {
             throw new UncheckedIOException("a server exited", e);
         }
@@ -51,6 +56,10 @@ final class Probe implements Window {
 
     Usage generator() {
         return measured(generator);
+    }
+
+    double generatorCompilerSeconds() {
+        return Math.max(0, compilerSeconds); // A compiler thread may have exited.
     }
 
     private static Usage measured(@Nullable Usage usage) {

@@ -8,7 +8,6 @@ import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Load;
-import io.balsa.benchmarks.load.LoadGenerator;
 import io.balsa.benchmarks.load.LoadResult;
 import io.balsa.benchmarks.load.Preload;
 import io.balsa.benchmarks.load.Values;
@@ -74,7 +73,7 @@ final class Rounds {
             List<Started> started = new ArrayList<>();
             try {
                 for (MeasuredSystem system : settings.systems()) {
-                    started.add(new Started(system, start(system, nodes)));
+                    started.add(new Started(new OpenDriver(system), start(system, nodes)));
                 }
                 inTurns(started);
             } catch (IOException e) {
@@ -82,6 +81,7 @@ final class Rounds {
                 out.println("FAILED: --together: " + e.getMessage());
             } finally {
                 for (Started each : started) {
+                    each.driver.close();
                     each.cluster.close();
                 }
             }
@@ -89,12 +89,15 @@ final class Rounds {
         }
     }
 
-    private record Started(MeasuredSystem system, Cluster cluster) {}
+    private record Started(OpenDriver driver, Cluster cluster) {}
 
     private void inTurns(List<Started> started) throws IOException, InterruptedException {
-        Set<Started> settled = new HashSet<>();
+        Set<Started> settledAlone = new HashSet<>();
+        Set<Started> settledConcurrently = new HashSet<>();
         for (Workload workload : settings.workloads()) {
             for (int clients : settings.clientsFor(workload)) {
+                // A single caller forms no batches, so its calls run other code, which needs its own warm-up.
+                Set<Started> settled = clients == 1 ? settledAlone : settledConcurrently;
                 for (int round = 1; round <= settings.rounds(); round++) {
                     if (settings.outOfTime()) {
                         results.note("time limit reached in round " + round + " of " + workload.name() + " with "
@@ -104,7 +107,7 @@ final class Rounds {
                     for (int i = 0; i < started.size(); i++) {
                         Started next = started.get((i + round - 1) % started.size());
                         Duration settle = settled.contains(next) ? Duration.ZERO : settings.settle();
-                        if (one(next.system, next.cluster, round, workload, clients, settings.keys(), 0, settle)) {
+                        if (one(next.driver, next.cluster, round, workload, clients, settings.keys(), 0, settle)) {
                             settled.add(next);
                         }
                     }
@@ -184,9 +187,25 @@ final class Rounds {
             double rate,
             Duration settle)
             throws IOException, InterruptedException {
+        try (OpenDriver driver = new OpenDriver(system)) {
+            return one(driver, cluster, round, workload, clients, keys, rate, settle);
+        }
+    }
+
+    private boolean one(
+            OpenDriver open,
+            Cluster cluster,
+            int round,
+            Workload workload,
+            int clients,
+            long keys,
+            double rate,
+            Duration settle)
+            throws IOException, InterruptedException {
         if (settings.outOfTime()) {
             return false;
         }
+        MeasuredSystem system = open.system;
         Duration warmUp = settings.warmUp().plus(settle);
         Load load = new Load(
                 workload, clients, workload.keysOf(keys), warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
@@ -208,16 +227,12 @@ final class Rounds {
             Route route = workload.servedByAny()
                     ? Route.toAll(cluster.addresses())
                     : Route.toLeader(cluster.addresses(), cluster.awaitLeader());
-            Driver opened = system.open(route, clients, new Values(valueBytes));
-            try (Driver driver = workload.usesThreads() ? new ThreadedDriver(opened, clients) : opened) {
-                if (!workload.kinds().stream().allMatch(driver::supports)) {
-                    results.note(system.name() + " does not support the workload " + workload.name());
-                    return false;
-                }
-                driver.prepare(load);
-                LoadGenerator generator = new DriverLoad(driver, load, rate, Acks.IGNORED);
-                result = generator.run(probe);
+            Driver driver = open.get(route, load, valueBytes);
+            if (driver == null) {
+                results.note(system.name() + " does not support the workload " + workload.name());
+                return false;
             }
+            result = new DriverLoad(driver, load, rate, Acks.IGNORED).run(probe);
         }
         Run run = new Run(
                 system.name(),
@@ -230,7 +245,8 @@ final class Rounds {
                 rate,
                 result,
                 probe.servers(),
-                probe.generator());
+                probe.generator(),
+                probe.generatorCompilerSeconds());
         results.add(run);
         if (!settle.isZero()) {
             out.printf(Locale.ROOT, "  %s settled for %.1f s%n", system.name(), settle.toMillis() / 1e3);
@@ -244,7 +260,8 @@ final class Rounds {
         out.printf(
                 Locale.ROOT,
                 "  %-10s %4d clients%s %,9.0f ops/s  p50 %.2f  p99 %.2f (raw %.2f)  p99.9 %.1f ms"
-                        + "  cpu %.2f s/10k  generator %.2f s/10k  %.0f MiB anonymous  %.0f MiB files"
+                        + "  cpu %.2f s/10k  generator %.2f s/10k (JIT %.2f)"
+                        + "  %.0f MiB anonymous  %.0f MiB files"
                         + "  %,.0f B/op%s%s%n",
                 run.workload(),
                 run.clients(),
@@ -256,6 +273,7 @@ final class Rounds {
                 result.latencies().p999(),
                 run.serverCpuPer10k(),
                 run.generatorCpuPer10k(),
+                run.generatorCompilerCpuPer10k(),
                 run.servers().anonymousBytes() / 1024.0 / 1024.0,
                 run.servers().fileBytes() / 1024.0 / 1024.0,
                 run.writtenBytesPerOperation(),

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,21 @@ final class CompareTest {
 
         assertThat(output.toString(UTF_8)).contains("FAILED: ");
         assertThat(code).isEqualTo(1);
+    }
+
+    @Test
+    void usesAnAotCacheOnlyForItsOwnJar() {
+        String flags = "-Xmx1g -XX:AOTCache=new/kv-server-1-server-2.aot";
+        assertThat(Compare.flagsFor(Path.of("new/kv-server.jar"), flags)).hasSize(2);
+        assertThat(Compare.flagsFor(Path.of("old/kv-server.jar"), flags)).containsExactly("-Xmx1g");
+    }
+
+    @Test
+    void rejectsJarsWhoseResultsWouldBeMixed() {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        assertThat(Compare.execute(new PrintStream(output, true, UTF_8), "--systems=old/a.jar,new/a.jar"))
+                .isEqualTo(1);
+        assertThat(output.toString(UTF_8)).contains("Jars need different file names");
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ final class MainReportTest {
     void oneFailedOperationOfBalsaFailsTheReport(String system, long failed, int problems) {
         LoadResult result = new LoadResult(2, 1_000, 0, Map.of("timeout", failed), new Latencies(1, 2, 3, 4, 1, 2, 3));
         Usage usage = new Usage(1, 0, 0, 0);
-        results.add(new Run(system, 1, "put", 1, 3, 10, 256, 0, result, usage, usage));
+        results.add(new Run(system, 1, "put", 1, 3, 10, 256, 0, result, usage, usage, 0));
         assertThat(MainReport.problemsOf(results)).hasSize(problems);
     }
 

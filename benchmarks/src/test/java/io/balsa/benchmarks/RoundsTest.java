@@ -13,12 +13,14 @@ import io.balsa.benchmarks.report.Run;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,6 +53,8 @@ final class RoundsTest {
     /** When the first request for a key arrived, by HTTP method. */
     private final Map<String, Long> firstNanos = new ConcurrentHashMap<>();
 
+    private final Set<InetSocketAddress> readers = ConcurrentHashMap.newKeySet();
+
     /** A process that does nothing, beside a server of this one. */
     private final class Idle implements ServerKind {
         @Override
@@ -81,6 +85,9 @@ final class RoundsTest {
                 // This server has no valid status, so the client probes the path of its first write with a GET.
                 if (target.startsWith("/v1/kv") && !target.contains("?probe")) {
                     firstNanos.putIfAbsent(exchange.getRequestMethod(), System.nanoTime());
+                    if (exchange.getRequestMethod().equals("GET")) {
+                        readers.add(exchange.getRemoteAddress());
+                    }
                 }
                 exchange.getRequestBody().readAllBytes();
                 byte[] body = ENTRY.getBytes(StandardCharsets.US_ASCII);
@@ -110,12 +117,17 @@ final class RoundsTest {
     }
 
     private Settings settings(List<Workload> workloads, int rounds, Duration settle, String... systems) {
+        return settings(workloads, List.of(1), rounds, settle, systems);
+    }
+
+    private Settings settings(
+            List<Workload> workloads, List<Integer> clients, int rounds, Duration settle, String... systems) {
         return new Settings(
                 Stream.of(systems)
                         .map(name -> new MeasuredSystem(name, new Idle(), DriverKind.BALSA_CLIENT))
                         .toList(),
                 workloads,
-                List.of(1),
+                clients,
                 List.of(),
                 false,
                 16,
@@ -154,6 +166,21 @@ final class RoundsTest {
         assertThat(Duration.ofNanos(get - put)).isGreaterThan(SETTLE.plus(oneLoad));
         assertThat(Duration.ofNanos(end - get)).isGreaterThanOrEqualTo(oneLoad);
         assertThat(settlingPeriods()).containsExactly("idle settled for 1.5 s");
+    }
+
+    @Test
+    void runTogetherKeepsTheClientBetweenRounds() throws IOException, InterruptedException {
+        rounds(settings(List.of(Workload.named("get")), 5, Duration.ZERO, "a"), new Results())
+                .runTogether(() -> {});
+        // The client's status requests can add connections to its pool.
+        assertThat(readers).hasSizeBetween(1, 4);
+    }
+
+    @Test
+    void runTogetherSettlesAgainForASingleCaller() throws IOException, InterruptedException {
+        rounds(settings(List.of(Workload.named("put")), List.of(2, 1), 2, WARM_UP, "a"), new Results())
+                .runTogether(() -> {});
+        assertThat(settlingPeriods()).containsExactly("a settled for 0.1 s", "a settled for 0.1 s");
     }
 
     @Test

@@ -164,8 +164,8 @@ public final class BalsaServers implements ServerKind {
 
     /** Resolves the path of a class archive, because each server runs in its own directory. */
     private static String withAbsoluteArchive(String option) {
-        String prefix = "-XX:SharedArchiveFile=";
-        return option.startsWith(prefix)
+        String prefix = option.substring(0, option.indexOf('=') + 1);
+        return prefix.equals("-XX:SharedArchiveFile=") || prefix.equals("-XX:AOTCache=")
                 ? prefix + Path.of(option.substring(prefix.length())).toAbsolutePath()
                 : option;
     }

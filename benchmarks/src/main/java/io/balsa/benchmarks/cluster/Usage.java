@@ -40,7 +40,7 @@ public record Usage(double cpuSeconds, long anonymousBytes, long fileBytes, long
     }
 
     /** Returns the CPU time of a running process's JIT compiler threads. Threads that have exited are not counted. */
-    static double compilerSeconds(long pid) throws IOException {
+    public static double compilerSeconds(long pid) throws IOException {
         double seconds = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads) {

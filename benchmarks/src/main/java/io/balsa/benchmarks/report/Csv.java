@@ -9,7 +9,7 @@ final class Csv {
     private static final String RUNS_HEADER = "system,round,workload,clients,nodes,keys,valueBytes,offeredPerSecond,"
             + "seconds,done,conflicts,failed,donePerSecond,p50Millis,p99Millis,p999Millis,maxMillis,"
             + "rawP50Millis,rawP99Millis,rawP999Millis,serverCpuSecondsPer10k,generatorCpuSecondsPer10k,"
-            + "residentBytes,anonymousBytes,fileBytes,writtenBytesPerOperation";
+            + "residentBytes,anonymousBytes,fileBytes,writtenBytesPerOperation,generatorJitSecondsPer10k";
 
     private Csv() {}
 
@@ -45,7 +45,8 @@ final class Csv {
                     run.servers().residentBytes(),
                     run.servers().anonymousBytes(),
                     run.servers().fileBytes(),
-                    run.writtenBytesPerOperation());
+                    run.writtenBytesPerOperation(),
+                    run.generatorCompilerCpuPer10k());
         }
         return csv.toString();
     }

@@ -145,6 +145,7 @@ public final class Report {
                 "max ms",
                 "server CPU s/10k",
                 "generator CPU s/10k",
+                "of that, JIT",
                 "anonymous MiB",
                 "file-backed MiB",
                 "disk B/op");
@@ -168,6 +169,7 @@ public final class Report {
                         spread(rounds, run -> run.result().latencies().max()),
                         median(rounds, Run::serverCpuPer10k),
                         median(rounds, Run::generatorCpuPer10k),
+                        median(rounds, Run::generatorCompilerCpuPer10k),
                         median(rounds, run -> run.servers().anonymousBytes() / MIB),
                         median(rounds, run -> run.servers().fileBytes() / MIB),
                         median(rounds, Run::writtenBytesPerOperation));

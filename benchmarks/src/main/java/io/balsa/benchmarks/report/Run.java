@@ -11,6 +11,7 @@ import io.balsa.benchmarks.load.LoadResult;
  * @param offeredPerSecond the rate of an open loop, or 0 for a closed loop
  * @param servers the total resource usage of all servers during the run
  * @param generator the resource usage of the load generator during the run
+ * @param generatorCompilerSeconds the part of its CPU time that went to JIT compilation
  */
 public record Run(
         String system,
@@ -23,7 +24,8 @@ public record Run(
         double offeredPerSecond,
         LoadResult result,
         Usage servers,
-        Usage generator) {
+        Usage generator,
+        double generatorCompilerSeconds) {
     private static final double OPERATIONS = 10_000;
 
     /** Returns the parameters of this run, without its round. */
@@ -38,6 +40,10 @@ public record Run(
 
     public double generatorCpuPer10k() {
         return per(OPERATIONS, generator.cpuSeconds());
+    }
+
+    public double generatorCompilerCpuPer10k() {
+        return per(OPERATIONS, generatorCompilerSeconds);
     }
 
     /** Returns the bytes that all servers wrote to disk per completed operation. */

@@ -31,7 +31,8 @@ final class ReportTest {
                 rate,
                 result,
                 new Usage(1, 1 << 20, 3 << 20, 3_000_000),
-                new Usage(0.5, 0, 0, 0));
+                new Usage(0.5, 0, 0, 0),
+                0.2);
     }
 
     @Test
@@ -75,7 +76,7 @@ final class ReportTest {
         assertThat(lines).hasSize(2);
         assertThat(lines.get(1).split(",", -1)).hasSameSizeAs(lines.get(0).split(",", -1));
         assertThat(lines.get(1)).startsWith("balsa,1,put,256,3,10000,256,0.000,2.000,20000,0,0,10000.000,");
-        assertThat(lines.get(1)).endsWith(",0.500,0.250,4194304,1048576,3145728,150.000");
+        assertThat(lines.get(1)).endsWith(",0.500,0.250,4194304,1048576,3145728,150.000,0.100");
     }
 
     @Test
