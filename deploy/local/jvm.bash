@@ -67,8 +67,8 @@ collector_flag() {
 }
 COLLECTOR=$(collector_flag Serial)
 
-# The server's JVM flags are defined only here:
-# - The heap starts small and grows on demand. By default, the JVM would start with the maximum size.
+# The server's default JVM flags:
+# - The heap starts small and grows on demand. By default, it would start at 1/64 of the machine's memory, up to its maximum.
 # - The young generation is large enough that few requests and log entries are promoted. A full collection pauses a server for
 #   about 50 ms, and longer with thousands of connections.
 # - Survivor spaces may fill to 85%; the default leaves half of each unused.
@@ -86,9 +86,15 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 # experimental and must be unlocked first.
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
 
+# The flags for creating and using an AOT cache:
+# - It contains no machine code, which could crash on another CPU than the one that built an image (JDK-8388703).
+# - Methods that were rare in the short training run reach the optimizing compiler as early as without a cache.
+AOT_OPTS=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:Tier0ProfileDelayFactor=1
+  -XX:Tier2ProfileDelayFactor=1 -Xlog:aot=off -Xlog:cds=off)
+
 # Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
-# and only for methods that are called thousands of times.
-COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
+# and only for methods that are called about a thousand times, as in a TLS handshake.
+COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
 
 check_heap() {
   local size='^([1-9][0-9]{2,}[mM]|[1-9][0-9]*[gG])$'
@@ -112,7 +118,7 @@ command_flags() {
   common_flags command
 }
 
-# Sets FLAGS for restore, recover and shrink. These open a store as a server does, so they may use as much memory as a server.
+# Sets FLAGS for restore, recover and shrink. These open a store, so their heap may grow to BALSA_HEAP, or else to half of the memory.
 store_flags() {
   command_flags
   FLAGS+=(-Xms44m -Xmn28m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=4g)
@@ -138,12 +144,27 @@ launch_code() {
 }
 
 common_flags() {
-  local archive
+  local archive cache
   archive=$(class_archive "$1")
   # Java 24 and later warn about lmdbjava's use of sun.misc.Unsafe. Older JVMs may not know this flag.
   ((JAVA_MAJOR < 24)) || FLAGS+=(--sun-misc-unsafe-memory-access=allow)
-  # The class archive halves a server's startup time. A JVM that cannot use the archive starts without it.
-  [[ ! -f $archive ]] || FLAGS+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
+  if [[ $1 == server ]] && cache=$(aot_cache) && [[ -f $cache && -r $cache ]]; then
+    FLAGS+=("-XX:AOTCache=$cache" "${AOT_OPTS[@]}")
+  elif [[ -f $archive ]]; then
+    # The class archive halves a server's startup time. A JVM that cannot use the archive starts without it.
+    FLAGS+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
+  fi
+}
+
+# Prints the path of the server's AOT cache, which adds method profiles to the archived classes. Fails on other JDKs than 25, and
+# with custom JVM flags: some make the JVM ignore the cache, and others, such as -Xshare, keep it from starting.
+# The name includes the jar's checksum, because JDK 25.0.3 would run the cached classes of a replaced jar (JDK-8377932).
+aot_cache() {
+  local archive sum
+  [[ $JAVA_MAJOR == 25 && -r $JAR && -z ${BALSA_JAVA_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-}${_JAVA_OPTIONS:-} ]] || return 1
+  archive=$(class_archive server)
+  sum=$(cksum <"$JAR")
+  echo "${archive%.jsa}-${sum%% *}.aot"
 }
 
 # class_archive server|command: prints the path of the server's or the client commands' class archive for this jar and JVM.

@@ -57,7 +57,7 @@ public final class Main {
         }
     }
 
-    private static int execute(String... decoded) {
+    static int execute(String... decoded) {
         String[] args;
         try {
             args = RawArguments.arguments(decoded);

@@ -370,7 +370,7 @@ class TidyTest {
                 .that()
                 .resideInAPackage("io.balsa")
                 .should()
-                .haveNameMatching("io\\.balsa\\.(Main|InProcess|package-info)(\\$.*)?")
+                .haveNameMatching("io\\.balsa\\.(Main|InProcess|TrainingRun|package-info)(\\$.*)?")
                 .check(CLASSES);
     }
 
