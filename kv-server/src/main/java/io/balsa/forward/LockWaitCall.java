@@ -109,7 +109,8 @@ final class LockWaitCall extends Call<ReadResult> {
                 ByteBuffer.wrap(Fields.readBytes(in)).asReadOnlyBuffer(),
                 in.readLong(),
                 in.readLong(),
-                List.of());
+                List.of(),
+                null);
     }
 
     @Override

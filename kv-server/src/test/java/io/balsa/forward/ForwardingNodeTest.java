@@ -48,7 +48,7 @@ final class ForwardingNodeTest {
             4,
             3_000,
             2_000,
-            new Holder(Key.of(new byte[] {'j'}), 4, ByteBuffer.wrap(new byte[] {1}), 3_000, 2_000, List.of()));
+            new Holder(Key.of(new byte[] {'j'}), 4, ByteBuffer.wrap(new byte[] {1}), 3_000, 2_000, List.of(), null));
 
     private final EmbeddedChannel thread = new EmbeddedChannel();
     private final StubNode follower = new StubNode(1);

@@ -63,7 +63,7 @@ public final class LockHistoryService implements Service {
         Holder holder = ((QueryResult.Lock) result).holder();
         LockHistory.View view = history.of(name, holder == null ? 0 : holder.fence());
         if (holder == null || isRecorded(holder, view)) {
-            send(exchange, name, view);
+            send(exchange, name, view, holder);
             return;
         }
         // This server has not seen the hold start, so only its lease has the user.
@@ -86,7 +86,7 @@ public final class LockHistoryService implements Service {
         if (!isRecorded(holder, view)) {
             holds.add(0, Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN));
         }
-        send(exchange, holder.name(), new LockHistory.View(holds, view.completeSinceMillis()));
+        send(exchange, holder.name(), new LockHistory.View(holds, view.completeSinceMillis()), holder);
     }
 
     private static @Nullable String ownerOf(long lease, ReadResult leases) {
@@ -99,7 +99,7 @@ public final class LockHistoryService implements Service {
                 : null;
     }
 
-    private void send(Exchange exchange, Key name, LockHistory.View view) {
+    private void send(Exchange exchange, Key name, LockHistory.View view, @Nullable Holder holder) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.textField("name", name.toBytes());
@@ -115,7 +115,7 @@ public final class LockHistoryService implements Service {
             time(json, "end", hold.endMillis());
             json.field("state", hold.state().name().toLowerCase(Locale.ROOT));
             json.nullable("endedBy", hold.endedBy());
-            String askedBy = hold.askedBy();
+            String askedBy = askedBy(hold, holder);
             json.field("askedToStepDown", askedBy != null);
             json.nullable("askedBy", askedBy == null || askedBy.isEmpty() ? null : askedBy);
             ReleaseReason reported = hold.reported();
@@ -127,6 +127,13 @@ public final class LockHistoryService implements Service {
         json.endArray();
         json.endObject();
         exchange.response().send(200, json);
+    }
+
+    /** Falls back to the lock's state, because a server that caught up from a snapshot has not seen the request. */
+    private static @Nullable String askedBy(Hold hold, @Nullable Holder holder) {
+        return hold.askedBy() == null && holder != null && holder.fence() == hold.fence()
+                ? holder.askedBy()
+                : hold.askedBy();
     }
 
     private static void time(JsonBuffer json, String name, long millis) {

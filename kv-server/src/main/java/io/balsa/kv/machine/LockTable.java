@@ -66,7 +66,8 @@ final class LockTable {
                         queueEntryOf(lease).value(),
                         lease.ttlMillis(),
                         leases.remainingMillis(lease),
-                        waitersAfter(lease, queueMax));
+                        waitersAfter(lease, queueMax),
+                        askedBy(lease));
     }
 
     private List<Waiter> waitersAfter(StoredLease holder, int max) {
