@@ -86,6 +86,9 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--rates", split = ",", description = "Also run at these fixed rates, in operations per second.")
     private List<Double> rates = new ArrayList<>();
 
+    @Option(names = "--rates-only", description = "Run only at the fixed --rates, so that the servers stay cold.")
+    private boolean ratesOnly;
+
     @Option(names = "--value-bytes", defaultValue = "256", description = "Value size in bytes.")
     private int valueBytes;
 
@@ -340,6 +343,9 @@ public final class Compare implements Callable<Integer> {
         if (together && !rates.isEmpty()) {
             return "--together cannot be combined with --rates.";
         }
+        if (ratesOnly && rates.isEmpty()) {
+            return "--rates-only requires --rates.";
+        }
         if (systemNames.stream().map(name -> named(name).name()).distinct().count() < systemNames.size()) {
             return "--systems has the same name twice. Jars need different file names.";
         }
@@ -401,6 +407,7 @@ public final class Compare implements Callable<Integer> {
                         .toList(),
                 clients,
                 rates,
+                ratesOnly,
                 everyCount,
                 valueBytes,
                 keys,

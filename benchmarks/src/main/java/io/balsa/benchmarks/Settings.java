@@ -9,6 +9,7 @@ import java.util.List;
  * The command-line settings of one comparison.
  *
  * @param rates the rates of additional open-loop runs, which use the largest client count
+ * @param ratesOnly whether to skip the closed-loop runs, which would warm up the servers
  * @param everyCount whether workloads other than {@code put} run with every client count, or only the largest
  * @param settle additional warm-up before a cluster's first workload, for JIT compilation
  * @param work the directory for cluster data, on the disk to be measured
@@ -19,6 +20,7 @@ record Settings(
         List<Workload> workloads,
         List<Integer> clients,
         List<Double> rates,
+        boolean ratesOnly,
         boolean everyCount,
         int valueBytes,
         long keys,
@@ -37,6 +39,9 @@ record Settings(
     }
 
     List<Integer> clientsFor(Workload workload) {
+        if (ratesOnly) {
+            return List.of();
+        }
         List<Integer> counts = workload.name().equals("put") || workload.usesThreads() || everyCount
                 ? clients
                 : List.of(mostClients());

@@ -53,8 +53,12 @@ final class CompareTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--beside-writes, requires --flush-delay-ms", "--flush-delay-ms=-1, must not be negative"})
-    void rejectsAMissingOrNegativeFlushDelay(String option, String message) {
+    @CsvSource({
+        "--beside-writes, requires --flush-delay-ms",
+        "--flush-delay-ms=-1, must not be negative",
+        "--rates-only, requires --rates"
+    })
+    void rejectsIncompleteOrInvalidOptions(String option, String message) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         assertThat(Compare.execute(new PrintStream(output, true, UTF_8), option))
                 .isEqualTo(1);

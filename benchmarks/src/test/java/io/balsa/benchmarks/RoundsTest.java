@@ -130,6 +130,7 @@ final class RoundsTest {
                 clients,
                 List.of(),
                 false,
+                false,
                 16,
                 1,
                 List.of(1),
