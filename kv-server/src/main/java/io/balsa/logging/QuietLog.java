@@ -63,10 +63,6 @@ public final class QuietLog {
         return suppressed;
     }
 
-    synchronized int topics() {
-        return windows.size();
-    }
-
     private static String suffix(long suppressed) {
         return suppressed == 0 ? "" : " (" + suppressed + " similar messages suppressed)";
     }

@@ -78,16 +78,8 @@ public record RaftConfig(
     }
 
     public RaftConfig with(ReadLeaseConfig other) {
-        return with(electionTicksFloor, other);
-    }
-
-    public RaftConfig withElectionTicksFloor(int ticks) {
-        return with(ticks, readLeases);
-    }
-
-    private RaftConfig with(int floor, ReadLeaseConfig other) {
         return new RaftConfig(
-                floor,
+                electionTicksFloor,
                 electionTicksMin,
                 electionTicksMax,
                 heartbeatTicks,

@@ -24,9 +24,14 @@ final class QuietLogTest {
     @Test
     void logSuppressionTracksABoundedNumberOfDistinctMessages() {
         QuietLog log = new QuietLog(LoggerFactory.getLogger(QuietLogTest.class));
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < QuietLog.LINES_PER_WINDOW; i++) {
+            assertThat(log.admit("first", 0)).isZero();
+        }
+        for (int i = 0; i < 256; i++) {
             assertThat(log.admit("host " + i, 0)).isZero();
         }
-        assertThat(log.topics()).isLessThanOrEqualTo(256);
+        assertThat(log.admit("first", 0))
+                .as("forgotten, so no longer suppressed")
+                .isZero();
     }
 }

@@ -202,7 +202,7 @@ final class FaultProfile {
             faults.add(Action.DISCONNECT_LEADER);
         }
         diverges = random.nextInt(4) == 1;
-        config = random.nextInt(4) == 1 ? fixed.withElectionTicksFloor(2 * fixed.heartbeatTicks()) : fixed;
+        config = random.nextInt(4) == 1 ? adaptive(fixed) : fixed;
         boolean churn = random.nextInt(4) == 1;
         actions = churn ? MEMBERSHIP_CHURN : List.copyOf(faults);
         actionIntervalMaxMicros = churn ? Math.min(actionIntervalMicros, 400_000) : actionIntervalMicros;
@@ -240,6 +240,23 @@ final class FaultProfile {
                 pick(random, 100, never),
                 pick(random, 0, 0, 3, 30),
                 random.nextInt(4) > 0 ? bytesMax : never);
+    }
+
+    /** Lets the election timeout adapt down to two heartbeat intervals. */
+    private static RaftConfig adaptive(RaftConfig fixed) {
+        return new RaftConfig(
+                2 * fixed.heartbeatTicks(),
+                fixed.electionTicksMin(),
+                fixed.electionTicksMax(),
+                fixed.heartbeatTicks(),
+                fixed.staggerTicks(),
+                fixed.messageBytesMax(),
+                fixed.windowMessagesMax(),
+                fixed.windowBytesMax(),
+                fixed.unappliedBytesMax(),
+                fixed.cacheBytesMax(),
+                fixed.snapshotWindowMax(),
+                fixed.readLeases());
     }
 
     private RaftConfig config(SplittableRandom random) {

@@ -18,16 +18,4 @@ record StateLimits(
             LeaseCommand.LEASES_MAX,
             LeaseCommand.KEYS_MAX,
             History.ENTRY_BYTES_MAX);
-
-    StateLimits withIdempotency(int records, long bytes) {
-        return new StateLimits(records, bytes, leases, keysPerLease, historyEntryBytes);
-    }
-
-    StateLimits withLeases(int count, int keys) {
-        return new StateLimits(idempotencyRecords, idempotencyBytes, count, keys, historyEntryBytes);
-    }
-
-    StateLimits withHistoryEntryBytes(long bytes) {
-        return new StateLimits(idempotencyRecords, idempotencyBytes, leases, keysPerLease, bytes);
-    }
 }

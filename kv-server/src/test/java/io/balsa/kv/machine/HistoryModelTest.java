@@ -10,6 +10,7 @@ import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
@@ -112,9 +113,8 @@ class HistoryModelTest {
             this.etcdCommands = withEtcd ? new RandomEtcdCommands(random, "n", true) : null;
             this.roomy = roomy;
             long entryBytesMax = roomy ? History.ENTRY_BYTES_MAX : random.nextBoolean() ? 4_000 : 60_000;
-            StateLimits limits = StateLimits.DEFAULT
-                    .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
-                    .withHistoryEntryBytes(entryBytesMax);
+            StateLimits limits = new StateLimits(
+                    ATTEMPTS_MAX, Long.MAX_VALUE, LeaseCommand.LEASES_MAX, LeaseCommand.KEYS_MAX, entryBytesMax);
             machine = new KvStateMachine(state, ring, limits);
             steady = new KvStateMachine(new MemoryState(), new ChangeLog(1 << 10), limits);
             model.onRevisionEnd = this::keepCopy;

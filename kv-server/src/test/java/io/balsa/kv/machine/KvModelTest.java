@@ -120,9 +120,7 @@ class KvModelTest {
     @Randomized
     void leaseLimitsMatchTheModelBeforeAndAfterTheUpgradeToCommandVersion5() {
         long seed = RandomCommands.seed("KvModelTest.limits");
-        StateLimits limits = StateLimits.DEFAULT
-                .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
-                .withLeases(4, 2);
+        StateLimits limits = new StateLimits(ATTEMPTS_MAX, Long.MAX_VALUE, 4, 2, History.ENTRY_BYTES_MAX);
         Set<Integer> reached = new HashSet<>();
         for (int round = 0; round < 40; round++) {
             RandomCommands commands = new RandomCommands(new Random(seed + round));
@@ -150,9 +148,7 @@ class KvModelTest {
     @Randomized
     void upgradingToCommandVersion5OnDemandGivesTheSameOutcomesAsStartingWithIt() {
         long seed = RandomCommands.seed("KvModelTest.needs");
-        StateLimits limits = StateLimits.DEFAULT
-                .withIdempotency(ATTEMPTS_MAX, Long.MAX_VALUE)
-                .withLeases(4, 2);
+        StateLimits limits = new StateLimits(ATTEMPTS_MAX, Long.MAX_VALUE, 4, 2, History.ENTRY_BYTES_MAX);
         for (int round = 0; round < 40; round++) {
             RandomCommands commands = new RandomCommands(new Random(seed + round));
             ModelStore corrected = new ModelStore(ATTEMPTS_MAX, limits);

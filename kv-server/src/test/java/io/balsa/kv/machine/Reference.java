@@ -4,6 +4,7 @@ import io.balsa.kv.ChangeListener;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
@@ -106,13 +107,14 @@ public final class Reference {
 
     /** Creates a real state machine with a custom limit on idempotency records. */
     public static KvStateMachine machine(State state, ChangeListener changes, int idempotencyRecordsMax) {
-        return new KvStateMachine(
-                state,
-                changes,
-                StateLimits.DEFAULT.withIdempotency(idempotencyRecordsMax, KvStateMachine.IDEMPOTENCY_BYTES_MAX));
+        return new KvStateMachine(state, changes, limits(idempotencyRecordsMax, KvStateMachine.IDEMPOTENCY_BYTES_MAX));
     }
 
     static KvStateMachine withIdempotencyLimits(State state, int records, long bytes) {
-        return new KvStateMachine(state, ChangeListener.NONE, StateLimits.DEFAULT.withIdempotency(records, bytes));
+        return new KvStateMachine(state, ChangeListener.NONE, limits(records, bytes));
+    }
+
+    private static StateLimits limits(int records, long bytes) {
+        return new StateLimits(records, bytes, LeaseCommand.LEASES_MAX, LeaseCommand.KEYS_MAX, History.ENTRY_BYTES_MAX);
     }
 }
