@@ -71,8 +71,8 @@
               (elle/checker {:consistency-models [:strict-serializable]})))
 
 (def ^:private second-opinions
-  "Additional Knossos and Elle checkers, by workload. Knossos accepts any read of nil, so a missing key is mapped to
-  :absent."
+  "Additional Knossos and Elle checkers, by workload. Knossos treats a read of nil as matching any value, so a read of a
+  missing key is mapped to :absent."
   {"register" (translated (fn [{:keys [f type value] :as op}]
                             (let [[k v] value]
                               (assoc op :value (independent/tuple k (if (= [:read :ok nil] [f type v]) :absent v)))))

@@ -13,8 +13,8 @@
 (def ^:private attempts-max 8)
 
 (defn- transfer!
-  "Transfers money if the source account stays within its overdraft limit, in a transaction that is conditional on that
-  account being unchanged. Returns :ok, or the reason for the failure."
+  "Transfers money if the source account stays within its overdraft limit. The transaction requires that this account is
+  unchanged since it was read, and is retried on a conflict. Returns :ok, or the reason for the failure."
   [server {:keys [from to amount]}]
   (loop [attempts attempts-max]
     (let [{:keys [found mod-revision]} (kv/get server from)]
@@ -77,7 +77,8 @@
       {:f :transfer, :value {:from from, :to to, :amount (random/between 1 20)}})))
 
 (defn workload
-  "Returns the workload. The final phase reads the accounts in both ways, once per server."
+  "Returns the workload. The final phase reads the accounts by transaction and by listing, each as many times as there are
+  servers."
   [{:keys [nodes]}]
   {:client (->BankClient nil)
    :generator generator

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.changes
   "Checks that watchers receive every change that matches their selectors exactly once, in order, and in complete revisions.
-  The expected changes are the acknowledged writes plus all changes that any watcher received."
+  The expected changes are the acknowledged writes plus all changes that any watcher received. A watcher reports what it
+  received as steps; see jepsen.balsa.watch/steps."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
@@ -53,8 +54,8 @@
     [revision by-key]))
 
 (defn- state-wrong
-  "Returns the keys whose version in a watcher's snapshot is wrong for its revision. A missing key counts only if no delete
-  can explain it."
+  "Returns the keys whose version in a watcher's :state step is not the newest one at the step's revision. A key may be
+  missing from the step if it was deleted, or if a delete of it has an unknown outcome."
   [{:keys [by-key maybe-deleted]} selectors revision part]
   (for [[key versions] by-key
         :let [[newest value] (first (rsubseq versions <= revision))
@@ -66,8 +67,8 @@
     [key {:seen-at seen-at, :newest newest}]))
 
 (defn- judge-step
-  "Returns the anomaly in a watcher's step, or nil. The watcher has received all changes up to the revision `after`. If
-  `after` is nil, the watcher has just started, and its first revision must be at least `known`."
+  "Returns the anomaly in a watcher's step, or nil. `after` is the revision of the watcher's previous step. It is nil if the
+  watcher has just started or restarted; the step's revision must then be at least `known`."
   [{:keys [by-revision] :as happened} selectors after known [what revision part]]
   (let [missed (when after (wanted selectors (subseq by-revision > after < revision)))
         now (get by-revision revision)
@@ -112,7 +113,7 @@
   (filter #(and (= :watch (:f %)) (:steps (:value %))) (history/completions history)))
 
 (defn told-enough
-  "Returns :unknown unless the watchers received enough changes."
+  "Returns :unknown unless the watchers together received the changes of at least told-min revisions."
   [_test history]
   (let [changes (count (for [{{:keys [steps]} :value} (watches history), [what] steps :when (= :changes what)] what))]
     {:valid? (if (<= told-min changes) true :unknown)

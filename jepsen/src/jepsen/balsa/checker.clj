@@ -31,8 +31,8 @@
     (merge {:valid? (cond (seq found) false conclusive? true :else :unknown)} figures found)))
 
 (defn stats
-  "Counts outcomes by kind of operation. Returns :unknown unless each kind that the workload attempted succeeded often
-  enough."
+  "Counts the outcomes of each kind of operation, excluding availability probes. Returns :unknown unless each kind that was
+  attempted succeeded at least ok-min times."
   [_test history]
   (let [by-f (update-vals (group-by :f (remove #(= :probe (:f %)) (history/completions history)))
                           #(merge {:ok 0, :fail 0, :info 0} (frequencies (map :type %))))
@@ -42,15 +42,16 @@
       (seq rare) (assoc :why (str "fewer than " ok-min " :ok operations: " (vec rare))))))
 
 (defn errors
-  "Counts the workload's calls by outcome, and its operations by error. The result is always valid."
+  "Counts the workload's calls (its requests to the store) by outcome. Also counts all operations with an error, including
+  availability probes, by that error. The result is always valid."
   [_test history]
   {:valid? true
    :calls (merge {:ok 0, :fail 0, :info 0} (frequencies (map :type (history/calls (remove #(= :probe (:f %)) history)))))
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Checks the nemesis's steps. The result is invalid if a step found an anomaly. Otherwise, it is :unknown if a requested
-  kind of fault was never confirmed, a step failed, or the run ended prematurely."
+  "Checks the nemesis operations. The result is invalid if one of them found an anomaly. Otherwise, it is :unknown if a
+  requested kind of fault has no proof that it took effect, a nemesis operation failed, or the run was aborted."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

@@ -70,7 +70,7 @@
    ["-h" "--help" "Show this help"]])
 
 (defn- usage
-  "The help text."
+  "Returns the help text."
   [summary]
   (str/join \newline
             ["Usage: jepsen/run COMMAND [OPTIONS]"
@@ -115,7 +115,7 @@
       (report! test (core/run-test! (assoc test :progress? true)) false))))
 
 (defn- test-all!
-  "Runs every test of the matrix, and returns the worst verdict."
+  "Runs each test in `matrix`, a list of [workload faults options], and returns the worst verdict."
   [opts matrix]
   (checker/merge-valid
    (remove nil? (mapv (fn [[workload nemesis more]]

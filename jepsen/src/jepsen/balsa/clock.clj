@@ -27,15 +27,15 @@
   "+0")
 
 (defn turn!
-  "Sets a node's clock: \"+3600\" is an hour ahead. Never add a rate such as \"x2\": libfaketime would then also distort the
-  JVM's monotonic waits, so that threads spin or never wake up."
+  "Sets a node's clock offset in seconds: \"+3600\" is an hour ahead. Never add a rate such as \"x2\": libfaketime would then
+  also distort the JVM's monotonic waits, so that threads spin or never wake up."
   [test node offset]
   (let [file (setting test node)]
     (io/make-parents file)
     (spit file (str offset "\n"))))
 
 (defn command
-  "Wraps a command so that it runs with the node's adjustable clock."
+  "Resets the node's clock offset, and returns the command wrapped so that it runs under libfaketime with that offset file."
   [test node command]
   (turn! test node right)
   (concat ["env"

@@ -21,8 +21,8 @@
 (def ^:private test-max-s 100)
 
 (def ^:private search-max-s
-  "The time after which the search for one bug starts no further run. Faults are random, and the rarest bugs take about a
-  minute to appear. The search ends as soon as the bug is found."
+  "The time after which no further run is started to detect a planted bug. Faults are random, and the rarest bugs take about
+  a minute to appear. The search ends as soon as the bug is detected."
   300)
 
 (def ^:private server-controls
@@ -37,8 +37,8 @@
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
-   ;; If a checkpoint includes the writes that the follower lacks, the bug halts the other servers instead of losing data.
-   ;; Short runs allow more attempts.
+   ;; If a checkpoint already includes the writes that the lagging follower lacks, this bug halts the other servers instead
+   ;; of losing data, and the run is wasted. The short time limit allows more runs.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -78,8 +78,8 @@
 
 (def ^:private nginx-control
   "The control for duplicate writes: when a server dies, nginx retries a PUT at another server, so the write can be applied
-  twice. This needs no patch, because the register workload sends PUT requests without idempotency keys, as version 0.5.0 of
-  the Java client does. Slow links keep more requests in flight when a server is killed."
+  twice. This control needs no patch, because the register workload sends PUT requests without idempotency keys, as version
+  0.5.0 of the Java client does. Slow links keep more requests in flight when a server is killed."
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
@@ -88,7 +88,7 @@
   (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control])))
 
 (defn- planted
-  "All planted bugs, by name, with their patches as [file snippet replacement]."
+  "Returns all planted bugs, by name, with their patches as [file snippet replacement]."
   []
   (into (merge server-patches client-bugs/patches etcd/patches)
         (concat
@@ -150,8 +150,8 @@
              (boolean (some #(some % (vals result)) anomalies))))))
 
 (defn- find!
-  "Repeats a test with the planted bug until the bug is detected or search-max-s has elapsed. Prints the duration, and
-  returns whether the bug was detected. A run in which the bug halts a server before the workload starts is also repeated."
+  "Repeats a test with the planted bug until the bug is detected (see caught?) or search-max-s has elapsed. Prints the
+  outcome and the duration, and returns whether the bug was detected."
   [opts [bug workload nemesis more]]
   (let [start (System/currentTimeMillis)
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]

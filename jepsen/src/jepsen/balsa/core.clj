@@ -77,8 +77,8 @@
         (recur (invoke! test client process {:f :probe, :value n}) (inc n))))))
 
 (defn- probe-steadily!
-  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate. Clients that wait for their responses
-  would reduce the load on a slow server, and so hide that it collapses under a steady load."
+  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate, without waiting for responses. Clients that
+  wait send fewer requests to a slow server, which would hide that it cannot sustain a steady load."
   [{:keys [faults nodes threads] :as test} running?]
   (let [clients (mapv #(client/open! (availability/->Prober nil) test %) nodes)
         interval-ms (if (some flushes/faults (keys faults)) 40 500)]

@@ -27,7 +27,7 @@
   (reset! (:corrupt db) nodes))
 
 (defn ignoring
-  "Returns (f), and ignores the failures of these nodes meanwhile."
+  "Calls f and returns its result. Ignores any exit or logged error of these nodes while f runs."
   [{:keys [db] :as test} nodes f]
   (locking (:monitors db)
     (record! test)
@@ -42,7 +42,8 @@
     [node value]))
 
 (defn verdict
-  "Returns the result for these failures."
+  "Returns a valid result if there are no failures. Otherwise, returns an invalid result with their number and the first
+  few."
   [found]
   (if (seq found)
     {:valid? false, :count (count found), :failures (vec (take examples-max found))}

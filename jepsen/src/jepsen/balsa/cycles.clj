@@ -19,14 +19,13 @@
                     [(str circle "-realtime") edge (conj others :realtime)]))))
 
 (def ^:private tries-max
-  "The maximum number of edges from which to search for a cycle. If there are more, the cycle found may not be the
-  shortest."
+  "The maximum number of starting edges in a search for a cycle. If there are more, the search may miss the shortest cycle."
   1000)
 
 (defn- clock-edges
-  "Encodes real-time order with a linear number of edges. Each completion is a :moment node with an edge to the next one. An
-  operation has an edge to its own completion, and one from the last completion before its invocation. An operation with an
-  unknown outcome has no outgoing edge."
+  "Returns edges that encode real-time order, in a number that is linear in the number of operations. Each completion is a
+  :moment node with an edge to the next one. An operation has an edge to its own completion, and one from the last completion
+  before its invocation. An operation with an unknown outcome counts as never completed."
   [ops]
   (let [ended (sort (map :index (remove #(= :info (:type %)) ops)))
         moments (into (sorted-set) ended)]

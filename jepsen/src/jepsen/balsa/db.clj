@@ -60,7 +60,7 @@
     (net/url (get-in test [:db :net]) node)))
 
 (defn client-url
-  "Returns the node's URL for the Java client. If the test drops responses, this is the URL of the relay that drops them."
+  "Returns the node's URL for the Java client. With the :lost-responses fault, this is the URL of the relay in front of it."
   [{:keys [relays] :as test} node]
   (get-in relays [node :url] (url test node)))
 
@@ -78,17 +78,17 @@
     (net/command (get-in test [:db :net]) node command)))
 
 (defn probe-server
-  "Returns the jepsen.balsa.kv server argument for the harness's own reads and writes at a node."
+  "Returns the `server` argument of jepsen.balsa.kv with which the harness itself reads and writes at a node."
   [test node]
   ((:probe-server test identity) (url test node)))
 
 (defn- native-status
-  "The status of the Balsa server at this URL."
+  "Returns the status of the Balsa server at this URL."
   [url]
   (:body (kv/exchange! "GET" (str url "/v1/status") {})))
 
 (defn status
-  "Returns the node's status, or nil if it does not respond quickly."
+  "Returns the node's status, or nil if it does not respond within half a second."
   [test node]
   (try
     (binding [kv/*timeout-ms* 400]
@@ -142,7 +142,7 @@
   (await! test "a leader" #(leader test)))
 
 (defn leader-soon
-  "Waits a few seconds for a leader, and returns its node name. Returns nil if there is none, as during a partition."
+  "Polls for a leader for about two seconds, and returns its node name. Returns nil if there is still none."
   [test]
   (some #(or (leader test) (Thread/sleep (long %))) (repeat 20 100)))
 

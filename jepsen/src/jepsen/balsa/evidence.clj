@@ -19,7 +19,8 @@
         (keys faults)))
 
 (defn leader-changes
-  "Returns each record that first shows a leader in a later term, from the start of the first fault on."
+  "Returns the records of leader changes: each record whose :leader-term is higher than all earlier ones. Omits the initial
+  leader, and any change before the first fault."
   [history]
   (let [start (:index (first (filter :fault history)) -1)]
     (->> (filter :leader-term history)
@@ -39,8 +40,8 @@
 
 (defn checker
   "Counts successful operations, confirmed faults and leader changes, and returns :unknown if they are insufficient evidence.
-  Operations other than the :final? ones must succeed after the first fault of each kind, and after the first leader change
-  if one is expected."
+  Enough operations must succeed after every kind of fault has taken effect and, if a leader change is expected, after the
+  first one. Operations marked :final? do not count towards that requirement."
   [test history]
   (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
         faults (filter (comp seq :proof) (history/nemesis-ops history))

@@ -28,8 +28,8 @@
      :keep-alive! (fn [lease] (kv/request! url "POST" (str "/v1/leases/" lease "/keepalive") {}))}))
 
 (defn- renew!
-  "Renews the lease and reads the key. Returns :kept, the time at which the last acknowledged renewal was sent, and :gone,
-  the time at which the key was found missing, if it was."
+  "Tries to renew the lease, and reads the key. Returns :kept, the time at which the last acknowledged write or renewal was
+  sent, and :gone, the time at which the read found the key missing, or nil."
   [server {:keys [keep-alive!]} key lease kept]
   (let [sent (history/now)
         renewed (client/with-errors {} (keep-alive! lease) {:type :ok})

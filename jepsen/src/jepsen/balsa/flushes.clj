@@ -28,12 +28,12 @@
   (.orElse (SlowDisk/unavailable) nil))
 
 (defn disk
-  "Returns the handle of a node's disk."
+  "Returns the SlowDisk that controls a node's flushes."
   ^SlowDisk [{:keys [dir]} node]
   (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
 
 (defn reset-delay!
-  "Resets a node's flush delay to the run's baseline."
+  "Resets a node's flush delay and stalls to the values of --flush-delay and --flush-stalls, or to none."
   [{:keys [flush-delay flush-stalls] :as test} node]
   (.delay (disk test node) (Duration/ofMillis (or flush-delay 0)) stall (int (or flush-stalls 0))))
 
@@ -62,7 +62,7 @@
     (swap! (get-in test [:db :impaired-disks]) dissoc node)))
 
 (defn- waiting-threads
-  "Returns the threads of a process that, according to the kernel, are waiting for the injector."
+  "Returns the threads of a process that are blocked in seccomp, through which SlowDisk intercepts their flushes."
   [pid]
   (set (filter #(try
                   (str/includes? (Files/readString (.toPath (io/file % "wchan"))) "seccomp")

@@ -12,7 +12,7 @@
 (def ^:private origin (System/nanoTime))
 
 (defn now
-  "Nanoseconds since this process began."
+  "Returns the nanoseconds since the harness loaded this namespace. All times in a history use this clock."
   ^long []
   (- (System/nanoTime) (long origin)))
 

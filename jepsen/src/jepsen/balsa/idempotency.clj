@@ -1,6 +1,7 @@
 (ns jepsen.balsa.idempotency
-  "The idempotency workload: sends each write to several servers with the same Idempotency-Key, as if its responses had been
-  lost. Each write must take effect once, and all of its successful responses must agree."
+  "The idempotency workload: sends each write three times with the same Idempotency-Key, as if its responses had been lost.
+  The retries go to random servers. Each write must take effect at most once, and all of its successful responses must
+  agree."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]

@@ -1,5 +1,6 @@
 (ns jepsen.balsa.java-client
-  "Runs a key workload through the Java client with its defaults. The threads share a few clients, which batch their calls."
+  "Runs a workload of tests/key-workloads through the Java client with its defaults. The threads either share a few clients,
+  which batch their calls, or have one client each."
   (:require [jepsen.balsa.app.base :as base]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -17,7 +18,8 @@
 (def ^:private batches-min 10)
 
 (defn- deadline
-  "Returns the call options: none, unless the harness allows more time than the client's default."
+  "Returns the options for a client call: a deadline of kv/*timeout-ms* if that exceeds the client's default, otherwise
+  none."
   ^"[Lio.balsa.client.CallOption;" []
   (if (< default-deadline-ms kv/*timeout-ms*)
     (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*)))
@@ -72,7 +74,7 @@
                                :incr (Txn/increment key (long by))))))
 
 (defn- commit!
-  "Returns the result of a :txn call. Only its reads have :results."
+  "Returns the result of a :txn call. In its :results, each get has the item that it found, and other operations have nil."
   [^BalsaClient balsa {:keys [then else], conditions :if}]
   (let [txn (-> (Txn/when (into-array TxnCondition (for [{:keys [^String key modRevision]} conditions]
                                                      (Txn/modRevision key (long modRevision)))))
@@ -109,7 +111,8 @@
       shared)))
 
 (defn- await-beat
-  "Waits for the next tick, at which all threads start their operations. Otherwise, their calls would rarely be batched."
+  "Sleeps until the next multiple of a fixed interval, so that several threads start their operations at the same time.
+  Otherwise, the client would rarely batch their calls."
   [{:keys [concurrency rate]}]
   (let [beat-ms (max 1 (quot (* 500 concurrency) rate))]
     (Thread/sleep (long (- beat-ms (mod (quot (history/now) 1000000) beat-ms))))))

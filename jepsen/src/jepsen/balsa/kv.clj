@@ -108,7 +108,8 @@
       (= :get f) (assoc :consistency (header "Raft-Consistency")))))
 
 (defn answer-or-error
-  "Returns (ask). On an I/O error, returns :fail if no connection was established, and otherwise :info."
+  "Calls `ask` and returns its result. On an I/O error, returns a map with the :error, whose :type is :fail if no connection
+  was established, and otherwise :info."
   [ask]
   (try
     (ask)
@@ -157,8 +158,8 @@
           #(exchange! "GET" (str (url server key) "&consistency=" consistency) {}))))
 
 (defn put!
-  "Writes a key. Conditions: :if-match a mod-revision, or :if-none-match true for a key that must not exist. With
-  :idempotency-key the call is safe to retry."
+  "Writes a key. With :if-match, the key must have that mod revision. With :if-none-match, it must not exist. With an
+  :idempotency-key, the call is safe to retry."
   ([server key value] (put! server key value {}))
   ([server key value {:keys [if-match if-none-match idempotency-key] :as conditions}]
    (call! server (merge {:f :put, :key key, :value value} conditions)

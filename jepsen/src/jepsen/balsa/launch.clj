@@ -15,7 +15,8 @@
            (java.nio.file.attribute PosixFilePermissions)))
 
 (def frequent-compaction
-  "The arguments with which a server compacts its log at almost every checkpoint, so that short outages need snapshots."
+  "The arguments with which a server compacts its log at almost every checkpoint, so that a follower often needs a snapshot
+  after even a short outage."
   ["--compact-entries" "60" "--compact-tail" "10"])
 
 (defn data-dir
@@ -27,8 +28,8 @@
 
 (defn- advertisement!
   "Returns the --advertise-http arguments for the server at this address, or nil if it needs none. Behind a proxy or nginx,
-  the server advertises an unused port, so that clients cannot bypass the proxy. Otherwise, it advertises its relay, if any.
-  Also records the real address in kv/real-addresses."
+  the server advertises an unused port, so that clients cannot bypass the proxy. Otherwise, with the :lost-responses fault,
+  it advertises the relay that drops its responses. Also records the real address in kv/real-addresses."
   [{:keys [relays via]} node address]
   (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]
     (swap! kv/real-addresses assoc (subs url (count "http://")) address)
@@ -70,7 +71,8 @@
 
 (defn- own-address
   "Returns the Raft address that a node advertises. With proxies, this is an unused port, so that peers cannot bypass the
-  proxies. Tests in which servers rejoin need the real address, because a rejoining server has no other route to its peers."
+  proxies. With the :member or :wipe fault, it is the real address, because a server that rejoins the cluster needs the
+  advertised addresses to reach its peers."
   [{:keys [faults] :as test} net node]
   (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
     (str "127.0.0.1:" (Ports/free))

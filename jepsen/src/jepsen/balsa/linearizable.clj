@@ -18,7 +18,7 @@
   (.asReadOnlyBuffer (ByteBuffer/wrap (.getBytes text "UTF-8"))))
 
 (defn- precondition
-  "The condition of a write."
+  "Returns the condition of a write."
   ^Precondition [{:keys [if-match if-none-match]}]
   (cond
     if-match (Precondition$ModRevision. if-match)
@@ -116,7 +116,8 @@
          :other-writes (.otherWrites found)}))))
 
 (defn- until
-  "Returns the calls as they were known at a time: writes in flight become :info, and reads in flight are omitted."
+  "Returns the calls as they were known at the given time: writes in flight become :info, and reads in flight and later calls
+  are omitted."
   [time calls]
   (keep #(cond
            (< time (:start %)) nil

@@ -21,7 +21,8 @@
   (str "/v1/locks/" lock "?timeout=" kv/*timeout-ms* "ms" query))
 
 (defn- take-turn!
-  "Acquires the lock with a single request, which waits if the lock is held. Returns the fencing token."
+  "Acquires the lock with a single request, which waits up to a second if the lock is held. Returns the fencing token, or
+  throws if the request fails."
   [server lock _me]
   (:fence (kv/request! server "POST" (path lock "&wait=1s") {:body {:ttl (str ttl-ms "ms")}})))
 
@@ -100,8 +101,8 @@
   (filter (fn [[a b]] (wrong? a b)) (partition 2 1 coll)))
 
 (defn- believed-until
-  "Returns the time until which a holder may assume that it holds the lock: two thirds of the TTL after its request, or its
-  release if that is earlier."
+  "Returns the time until which a holder may assume that it holds the lock: two thirds of the TTL after it requested the
+  lock, or the start of its release if that is earlier."
   [{:keys [asked gave]}]
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
@@ -123,7 +124,7 @@
       [look hold])))
 
 (defn- judge
-  "Returns the anomalies in the holds and queries of one lock."
+  "Returns the anomalies of one lock by kind, given its successful :hold operations and its queries for the holder (:who)."
   [holds looks]
   (let [effects (for [{[_ fence] :value, :keys [writes]} holds, revision writes :when (number? revision)] [revision fence])
         fence (comp second :value)
@@ -138,8 +139,8 @@
      :another (filter (fn [{[_ fence me] :value}] (and (seq me) (who fence) (not= me (who fence)))) looks)}))
 
 (defn check-locks
-  "Checks each lock separately. Without anomalies, the result is valid only if a late write was rejected and a lock was
-  queried while certainly held. Otherwise, it is :unknown."
+  "Checks each lock separately. Without anomalies, the result is valid only if a write with an outdated fencing token was
+  rejected, and a lock was queried while it was certainly held. Otherwise, it is :unknown."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)

@@ -18,7 +18,7 @@
   (str "fork/" group "/"))
 
 (defn- seen
-  "Returns the set of group members that a read found."
+  "Returns the set of the keys that a read found, each as its number within the group."
   [items]
   (into (sorted-set) (map (comp parse-long :value)) items))
 
@@ -78,7 +78,7 @@
         2 {:f :read-page, :value [(group (max 0 (- @writes (random/below group-size)))) nil]}))))
 
 (defn workload
-  "Returns the workload. The final phase reads each of the last groups again, once per server."
+  "Returns the workload. The final phase reads each of the last 20 groups as many times as there are servers."
   [{:keys [nodes]}]
   (let [writes (atom 0)]
     {:client (->LongForkClient nil)

@@ -4,8 +4,8 @@
             [jepsen.balsa.register :as register]))
 
 (def ^:private more-time-s
-  "The extra time allowed. A replacement starts only while all servers are up to date, which is rare between kills on a slow
-  machine."
+  "How long a run may exceed its time limit to become conclusive. A server is removed or wiped only while all servers are up
+  to date, which is rare between kills on a slow machine."
   360)
 
 (defn workload

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis
-  "Injects faults. A fault consists of an operation that starts it and, usually, one that ends it:
+  "Injects faults. A fault consists of an operation (a step) that starts it and, usually, one that ends it:
 
     {:process :nemesis, :type :info, :fault :kill, :f :kill, :value [\"n2\"], :done? true, :proof {\"n2\" :dead}}
 
@@ -41,12 +41,12 @@
    :lost-responses [:lose-responses :deliver-responses]})
 
 (def background
-  "The faults that leave the servers healthy, and so may overlap with any number of others."
+  "The faults that leave the servers healthy, and so may overlap with any number of other faults."
   #{:backup :compact :lost-responses})
 
 (defn targets
-  "Picks the target nodes of a fault: the leader, a minority, a majority or a random node. Omits nodes that are not
-  running."
+  "Picks the target nodes of a fault at random: the leader, a minority, a majority or any one node. With :at-leader?, picks
+  the leader, if there is one. Omits nodes that are not running."
   [{:keys [nodes] :as test} {:keys [at-leader?]}]
   (let [majority (inc (quot (count nodes) 2))
         order (random/shuffled nodes)]
@@ -58,7 +58,7 @@
                :one [(first order)]))))
 
 (defn- net-of
-  "The network of the test's servers."
+  "Returns the network of the test's servers."
   [test]
   (get-in test [:db :net]))
 
@@ -80,7 +80,7 @@
             :else (do (Thread/sleep 10) (recur))))))
 
 (defn- more
-  "Returns how much the counter of this kind has grown since the previous call."
+  "Stores the current reading of the counter of this kind, and returns its increase since the previous reading."
   [test kind counted]
   (let [[before] (swap-vals! (get-in test [:db :counted]) assoc kind counted)]
     (- counted (kind before 0))))
@@ -91,7 +91,7 @@
   (more test :held-back (net/held-back (net-of test))))
 
 (defn- proofs
-  "Returns a map from each node for which (shown? node) is true to the proof."
+  "Returns the :proof of a fault: a map with the value `proof` for each of the nodes for which (shown? node) is true."
   [proof shown? nodes]
   (zipmap (filter shown? nodes) (repeat proof)))
 
@@ -101,7 +101,7 @@
   (fn [_test op] (:f op)))
 
 (defn- kill!
-  "Kills these nodes."
+  "Kills these nodes, and returns the operation with the nodes as :value and the dead ones as :proof."
   [test op nodes]
   (run! #(db/kill! test %) nodes)
   (assoc op :value nodes :proof (proofs :dead #(not (db/alive? test %)) nodes)))
@@ -113,7 +113,7 @@
   (kill! test op (:nodes test)))
 
 (def ^:private no-quorum-ms
-  "How long a majority stays down: longer than a request on the etcd port waits for a leader."
+  "The minimum time for which a majority stays down: longer than a request on the etcd port waits for a leader."
   8000)
 
 (defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]
@@ -176,7 +176,7 @@
 
 (def ^:private brief-cuts-per-step 10)
 
-;; Cuts only the traffic to a follower. Its requests still reach the leader, but the responses are outdated when they arrive.
+;; Cuts only the traffic to a follower, so its requests still reach the leader, but the leader's responses arrive late.
 (defmethod invoke! :cut-followers-briefly [{:keys [nodes] :as test} op]
   (let [followers (random/shuffled (remove (hash-set (db/leader test)) nodes))]
     (newly-held-back test)

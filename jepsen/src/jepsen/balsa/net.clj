@@ -52,8 +52,8 @@
            (map #(vector % node) others)))))
 
 (defn- ring
-  "Returns the cuts that let every node reach a different majority. Requires five nodes: with three, it would cut every
-  link."
+  "Returns the cuts that arrange the n nodes in a ring, in which each reaches only its (quot n 4) nearest neighbours on
+  either side. With five nodes, each node is thus part of a different majority. With three, every link would be cut."
   [nodes]
   (let [order (random/shuffled nodes)
         n (count order)

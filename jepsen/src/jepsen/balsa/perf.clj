@@ -16,7 +16,8 @@
   {:ok "#3a7ebf", :info "#e8a33d", :fail "#d1495b"})
 
 (defn- fault-colour
-  "Returns a pale colour for a row. Hues advance by the golden angle, so that neighbouring rows differ clearly."
+  "Returns a pale colour for the kind of fault in this row of the plot. The hue advances by 137 degrees per row, so that
+  neighbouring rows differ clearly."
   [row]
   (format "hsl(%d,60%%,86%%)" (mod (* 137 row) 360)))
 
@@ -26,8 +27,8 @@
   (/ nanos 1e9))
 
 (defn spans
-  "Returns the time span of each fault, from the start of its first step to the end of its last. Each kind has its own
-  :row."
+  "Returns the time span of each injected fault, from the start of its first nemesis operation to the end of its last. Each
+  kind of fault has its own :row in the plot."
   [{:keys [faults]} history]
   (for [[row [fault steps]] (map-indexed vector faults)
         records (->> (history/nemesis-ops history)

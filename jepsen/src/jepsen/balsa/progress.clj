@@ -12,7 +12,7 @@
     (flush)))
 
 (defn fault
-  "Describes a completed step of a fault."
+  "Returns a line of text that describes a completed nemesis operation."
   [{:keys [f value error]}]
   (let [words #(if (keyword? %) (str/replace (name %) "-" " ") (str %))
         detail (cond
@@ -25,7 +25,7 @@
 (def ^:private linearizable-workloads #{"register" "client-register" "batch" "lease-read" "member" "etcd-register"})
 
 (defn- counted
-  "Returns a number with its noun."
+  "Returns the number followed by the noun, in the plural unless the number is 1."
   [n noun]
   (str n " " noun (when (not= 1 n) "s")))
 
@@ -44,7 +44,8 @@
          " (--seed " seed ").")))
 
 (defn counts
-  "Returns sentences that state how often each fault took effect, and how many calls had no result or were batched."
+  "Returns sentences that state how often each fault took effect, how many calls had no result, and how many batches the
+  servers served."
   [{:keys [batches], {:keys [by-fault]} :evidence, {{:keys [ok fail info]} :calls} :errors}]
   (cond-> []
     (seq by-fault) (conj (str "Faults that took effect: "

@@ -102,7 +102,7 @@
       {:f :add, :value [nil (swap! elements inc)]})))
 
 (defn workload
-  "Returns the workload. The final phase reads the remaining elements once per server."
+  "Returns the workload. The final phase reads the remaining elements as many times as there are servers."
   [{:keys [nodes]}]
   {:client (->QueueClient nil)
    :generator (generator (atom 0))

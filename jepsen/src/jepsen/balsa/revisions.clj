@@ -1,7 +1,7 @@
 (ns jepsen.balsa.revisions
   "Checks that the store's revision is monotonic across all kinds of calls: no response has a lower revision than was known
   before its request, and every change has a higher one. Stale reads, and responses that report only a key's revision, are
-  exempt. Used for workloads with transactions, whose keys are not independent."
+  exempt. Workloads with multi-key operations use this checker, because jepsen.balsa.linearizable handles only single keys."
   (:require [jepsen.balsa.history :as history]))
 
 (defn- changed?

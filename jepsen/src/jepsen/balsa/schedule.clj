@@ -1,5 +1,6 @@
 (ns jepsen.balsa.schedule
-  "Decides when faults begin and end, and records their steps."
+  "Decides when faults begin and end, and records their steps: the nemesis operations that start and end them. A lasting
+  fault is one that stays active for lasting-ms. Background faults are those in nemesis/background."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
@@ -36,7 +37,7 @@
   30)
 
 (defn- await-service
-  "Waits until clients were served for a while, or (running?) is false."
+  "Waits until there is a leader and served-between-faults more client operations have succeeded, or (running?) is false."
   [{:keys [history] :as test} running?]
   (while (and (running?) (not (db/leader test)))
     (Thread/sleep 50))
@@ -50,8 +51,9 @@
   16000)
 
 (defn- lasting-number
-  "Returns nil if this round of the fault is a short one. For a lasting round, which runs without other faults except
-  background ones, returns half the round number. Disk faults use that number to vary their target and delay."
+  "Returns nil if this round of the fault is a short one. If it is a lasting one, returns half the round number, with which
+  disk faults vary their target and delay. For a disk fault, every second round is lasting, and so is every round until the
+  fault is confirmed. With --lasting, every second round of the other non-background faults is lasting too."
   [{:keys [db lasting]} fault round]
   (when (if (flushes/faults fault)
           (or (even? round) (not (@(:confirmed db) fault)))
@@ -59,8 +61,9 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Returns whether a fault that is about to start must target the leader. This is true if the leader has not changed yet, and
-  the fault is either a lasting one or starts while the :room semaphore has a free permit."
+  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. This is
+  true only until that change, and only if the fault runs alone: it is a lasting one, or the :room semaphore still has a free
+  permit."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
@@ -75,8 +78,8 @@
     (swap! (:confirmed db) conj fault)))
 
 (defn- yields?
-  "Returns whether this confirmed fault should wait, so that an unconfirmed fault gets its turn. This applies only if more
-  than two kinds of fault compete for the :room semaphore."
+  "Returns whether this fault is already confirmed and should wait, so that an unconfirmed fault gets its turn. This applies
+  only if more than two kinds of fault compete for the two permits of the :room semaphore."
   [{:keys [db faults]} fault]
   (let [confirmed @(:confirmed db)
         competing (set (remove nemesis/background (keys faults)))]

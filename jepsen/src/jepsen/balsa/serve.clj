@@ -19,7 +19,7 @@
       "")))
 
 (defn- listing
-  "Returns an HTML listing of a directory, with the newest run first."
+  "Returns an HTML listing of a directory in reverse order of the names, which puts the newest run of a test first."
   [^File directory]
   (str "<!doctype html><meta charset=utf-8><title>" (.getName directory) "</title><ul>"
        (str/join (for [^File file (reverse (sort (.listFiles directory)))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.signals
-  "Pauses and resumes servers. A server can halt at any moment, for example on a planted bug. The checkers report that, so
-  a signal that comes too late must not end the run."
+  "Pauses and resumes servers. A server can exit at any moment, for example because of a planted bug. The checkers report
+  such an exit, so a signal to a server that has just exited must not abort the run."
   (:import (io.balsa.testkit ServerProcess)))
 
 (defn- signal!

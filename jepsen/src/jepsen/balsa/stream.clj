@@ -58,7 +58,8 @@
   (boolean (and revision (not more))))
 
 (defn- poll
-  "Makes one long-poll request, and returns its events. A successful response ends with a progress event."
+  "Makes one long-poll request, and returns its events. After a successful response, appends a progress event for the last
+  revision that the response covers."
   [url ms]
   (let [{:keys [status body]} (kv/exchange! "GET" (str url "&wait=" ms "ms") {})]
     (case (int status)

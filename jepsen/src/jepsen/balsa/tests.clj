@@ -61,11 +61,11 @@
     "watch" watch/workload}))
 
 (def key-workloads
-  "The workloads that can run through the Java client."
+  "The workloads that read and write keys, and can do so either over HTTP or, with --client java, through the Java client."
   ["append" "bank" "long-fork" "member" "queue" "register" "set" "txn"])
 
 (defn java?
-  "Whether these options run a key workload through the Java client."
+  "Returns whether these options run one of key-workloads, or client-register, through the Java client."
   [{:keys [client-kind workload]}]
   (or (= "java" client-kind) (= "client-register" workload)))
 
@@ -168,7 +168,8 @@
     (shares-clients? opts) java-client/shared))
 
 (defn- with-limits
-  "Adds the minimum number of successes for a key workload, and enough extra time for every fault to take effect."
+  "Sets :more-time, the time by which a run may exceed its limit, to at least 30 s per kind of fault. For key-workloads and
+  client-register, also sets :successes-min, the number of operations that must succeed."
   [{:keys [faults rate time-limit workload] :as test}]
   (cond-> (update test :more-time #(max (or % evidence/more-time-max-s) (* 30 (count faults))))
     (some #{workload} (conj key-workloads "client-register"))

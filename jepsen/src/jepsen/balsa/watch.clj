@@ -72,8 +72,8 @@
   (apply stream/watch (db/url test node) arguments))
 
 (defn- listen!
-  "Connects the watcher to a different server, using Server-Sent Events, JSON lines or long polling at random. Returns the
-  watcher with its new :steps."
+  "Connects the watcher to a random server other than its previous one, using Server-Sent Events, JSON lines or long polling
+  at random. Returns the watcher with the received steps appended to its :steps."
   [test {:keys [selectors after node] :as watcher} until]
   (let [node (random/one-of (remove #{node} (:nodes test)))
         form (random/one-of [:server-sent :lines :poll])

@@ -39,7 +39,8 @@
    :perf #{{:name "leader", :fs #{:leader}, :hidden? true}}})
 
 (defn- with-proof
-  "Adds :fault and :proof (the affected nodes) to a completed step that starts a fault. Returns other steps unchanged."
+  "Adds :fault and :proof (the affected nodes) to a completed nemesis operation that starts a fault. Returns other operations
+  unchanged."
   [{:keys [f value] :as op}]
   (case f
     (:kill :pause) (assoc op :fault f :proof (filterv value (keys value)))
@@ -53,8 +54,8 @@
   (teardown! [_ test] (nemesis/teardown! wrapped test)))
 
 (defn package
-  "Returns the nemesis package. It omits the library's :minority-third target, which selects no node in a cluster of three.
-  It uses the ring partition only with five nodes or more, because a ring of three has every link cut."
+  "Returns the nemesis package for the requested faults. It omits the library's :minority-third target, which selects no node
+  in a cluster of three. It uses the ring partition only with five nodes or more."
   [database {:keys [faults interval nodes]}]
   (let [processes {:targets [:one :primaries :primaries :majority :all]}
         options {:db database, :faults (set faults), :interval interval, :kill processes, :pause processes

@@ -10,7 +10,8 @@
   (into-array CallOption chosen))
 
 (defn connect
-  "Returns a new client for one :url or several :urls. The consistency is the default for its reads."
+  "Returns a new client for one :url or several :urls. :consistency names the default Consistency of its reads, and
+  :without-sessions turns off its write sessions."
   ^BalsaClient [{:keys [url urls consistency without-sessions]}]
   (-> (BalsaClient/builder)
       (.endpoints ^"[Ljava.lang.String;" (into-array String (or urls [url])))
@@ -19,8 +20,8 @@
       .build))
 
 (defn outcome
-  "Returns (f). If f throws a BalsaException, returns a map with the exception's code as :error. The map's :type is :fail if
-  the call was not applied, and otherwise :info."
+  "Calls f and returns its result. If f throws a BalsaException, returns a map with the exception's code as :error. The map's
+  :type is :fail if the request was certainly not applied, and otherwise :info."
   [f]
   (try
     (f)
@@ -52,7 +53,8 @@
     @result))
 
 (defn serve!
-  "Reports that the application is ready, then responds to each [command argument] until the input ends."
+  "Reports that the application is ready. Then reads one [command argument] per line from standard input, and prints the
+  result of (respond command argument). Exits the process when the input ends."
   [respond]
   (prn {:type :ok})
   (doseq [line (take-while some? (repeatedly read-line))

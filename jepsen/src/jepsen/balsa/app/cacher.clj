@@ -1,5 +1,6 @@
 (ns jepsen.balsa.app.cacher
-  "A test application that modifies the keys under a prefix, and records the snapshots of its CachedPrefix."
+  "A test application that modifies the keys under a prefix, and records the snapshots of its CachedPrefix. Each write also
+  updates the manifest, a key that lists all other keys and their values."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base])
   (:import (io.balsa.client BalsaClient CachedPrefix CallOption Consistency KeyValue Txn TxnCondition TxnOperation)
@@ -16,7 +17,7 @@
 
 (defn- view
   "Returns a snapshot of the cache, with its :items and its :manifest. :revision is the mod revision of the manifest key, or
-  0 if that key is missing. :claimed is the revision that the cache reported just before the snapshot."
+  0 if that key is missing. :claimed is the revision that the cache reported just before the snapshot was taken."
   [^CachedPrefix cache]
   (let [claimed (.revision cache)
         items (update-keys (into {} (.snapshot cache)) str)
@@ -68,8 +69,8 @@
       {:type :fail, :error :conflict})))
 
 (defn- read!
-  "Waits until the cache reaches the revision, :wait-ms has elapsed, or the thread is interrupted. Returns the :views
-  recorded since the previous read, starting with that read's last view."
+  "Waits until the cache reaches :revision, :wait-ms has elapsed, or the thread is interrupted. The result's :views are the
+  last snapshot of the previous read, followed by all snapshots that were recorded since."
   [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
   (let [reached (try
                   (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))
@@ -87,7 +88,7 @@
                       :read #(read! opened argument)))))
 
 (defn -main
-  "Serves commands. The settings are an EDN map."
+  "Serves :write and :read commands from standard input. The argument is an EDN map with the settings for base/connect."
   [settings]
   (let [settings (edn/read-string settings)
         state (atom (assoc settings :client (base/connect settings)))]

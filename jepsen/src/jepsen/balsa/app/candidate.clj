@@ -7,8 +7,8 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "Runs the leader's task: publishes the term, and blocks until the term's :finished promise is delivered or the candidate
-  withdraws. An interrupt is recorded, but does not end the task."
+  "Runs the leader's task: adds a map that describes this term as leader to the :terms queue, and blocks until the map's
+  :finished promise is delivered or the candidate withdraws. An interrupt delivers :interrupted, but does not end the task."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)
@@ -24,7 +24,7 @@
     (assoc candidate :election (.elect lock (reify Leadership (lead [_ held] (lead! candidate held)))))))
 
 (defn- withdraw!
-  "Closes the election; returns a failure with this error."
+  "Withdraws the candidate by closing its LeaderElection, and returns a :fail result with this error."
   [{:keys [election withdrawn]} error]
   (deliver withdrawn true)
   (LeaderElection/.close election)

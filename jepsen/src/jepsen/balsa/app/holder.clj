@@ -1,6 +1,6 @@
 (ns jepsen.balsa.app.holder
-  "A test application that acquires a lock, leadership or a permit, writes while holding it, and releases it. Its state is
-  an atom with its settings, its :client, and its most recent :grant."
+  "A test application that acquires a grant (a lock, leadership or a permit), writes while holding it, and releases it. The
+  application's state is an atom with its settings, its :client, and its most recent :grant."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base]
             [jepsen.balsa.app.candidate :as candidate])
@@ -34,7 +34,8 @@
   (connect! state))
 
 (defn- acquire!
-  "Returns a grant with its :lease, or a failure."
+  "Acquires the recipe's lock, permit or leadership, waiting up to :wait-ms. Returns an :ok result with the :lease, or a
+  :fail result, or throws the client's exception."
   [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} {:keys [wait-ms read?]}]
   (let [ttl (Duration/ofMillis ttl-ms)
         wait (Duration/ofMillis wait-ms)
@@ -48,7 +49,8 @@
       :election (candidate/await-term! (or candidate (candidate/join! lock)) wait-ms closed))))
 
 (defn- take!
-  "Acquires a grant. The response identifies it by :key, which is a fencing token or the key of a permit."
+  "Tries to acquire a grant, and injects the command's :fault, if any, while waiting. A successful response identifies the
+  grant by :key, which is a fencing token or the key of a permit."
   [state command]
   (let [before @state
         {:keys [lease] :as grant} (base/disturbed command #(reconnect! state)
@@ -61,7 +63,8 @@
       (seq observed) (assoc :observed observed))))
 
 (defn- guarded-write!
-  "Makes a write that is conditional on the lease. Returns its revision, or nil if the servers rejected it."
+  "Makes a write that succeeds only if the lock or permit is still held. Returns the write's revision, or nil if the servers
+  rejected it."
   [^BalsaClient client lease]
   (if (instance? Permit lease)
     (let [key (Permit/.key lease)
@@ -91,8 +94,9 @@
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
-  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. A leader with :stay? only ends its task,
-  and remains a candidate. Any other leader closes the election, and makes a :last-write before its task returns."
+  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. If the grant is leadership, :stay? only
+  ends the leader's task, so that the application remains a candidate. Without :stay?, a leader closes the election, and
+  makes a :last-write before its task returns."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}
@@ -109,7 +113,8 @@
       :else (assoc response :last-write (candidate/resign! grant close! #(write! @state))))))
 
 (defn -main
-  "Serves commands. The settings are an EDN map."
+  "Serves :take, :write, :release and :close commands from standard input. The argument is an EDN map with the settings of
+  the client and the recipe."
   [settings]
   (let [state (atom (edn/read-string settings))]
     (connect! state)

@@ -5,8 +5,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
-  "For a conclusive run, at least this many holders must have retried their acquisition, and at least this many must have
-  abandoned a repeated call."
+  "For a conclusive run, at least this many holders must have retried their acquisition. At least this many must also have
+  repeated the call while holding the lock, and seen that repeated call fail."
   3)
 
 (defn- summary
@@ -15,7 +15,8 @@
   (select-keys op [:index :value :lease :abandoned :held]))
 
 (defn- may-have-waited?
-  "Whether the holder abandoned a call while another operation may have had a key in the queue."
+  "Returns whether one of the holder's attempts failed, and another operation on the same lock may have been in the queue
+  while the holder was acquiring it."
   [ops {:keys [abandoned held invoked] :as holder}]
   (and (seq abandoned)
        (some #(and (not= (:index holder) (:index %))
@@ -25,9 +26,9 @@
              ops)))
 
 (defn- exposed-in-etcd?
-  "Returns whether etcd 3.5 may have deleted the holder's key. etcd does so when a call is abandoned while it waits for
-  earlier keys, even if the lock has been granted. Lock skips that wait if the key is first in the queue, but Campaign never
-  does."
+  "Returns whether etcd 3.5 may have deleted the holder's key. etcd does so when a call is cancelled while it waits for
+  earlier keys, even if another call with the same lease has been granted the lock. The Lock call skips that wait if its key
+  is first in the queue, but the Campaign call never does."
   [workload ops {:keys [abandoned held] :as holder}]
   (if (= "jetcd-election" workload)
     (or (seq abandoned) (pos? (:repeated held)))

@@ -29,7 +29,7 @@
   (if text (parse-long text) 0))
 
 (defn- revision
-  "The revision in a response's header."
+  "Returns the revision in a response's header."
   [response]
   (number (get-in response [:header :revision])))
 
@@ -55,7 +55,7 @@
                              :error (keyword (str/replace (or message (str "status " status)) #"\W+" "-"))})))))
 
 (defn- prefix-range
-  "The range of the keys with an ASCII prefix, or of all keys."
+  "Returns the range of the keys with an ASCII prefix, or of all keys."
   [prefix]
   (if (empty? prefix)
     {:key (encode "\u0000"), :range_end (encode "\u0000")}
@@ -74,12 +74,13 @@
                          :failure (map operation else)})))
 
 (defn- found
-  "The first key of a range response, or nil."
+  "Returns the first key of a range response, or nil."
   [response]
   (some-> response :kvs first item))
 
 (defn- written
-  "Returns the result of a put. etcd's response lacks the new version, so it is derived from the previous one."
+  "Returns the result of a put at revision `at`. etcd's response lacks the key's new version and create revision, so they are
+  derived from the previous key-value pair."
   [at {:keys [prev_kv]}]
   (let [{:keys [version createRevision] :or {version 0, createRevision at}} (some-> prev_kv item)]
     {:revision at, :version (inc version), :create-revision createRevision, :mod-revision at}))
@@ -141,8 +142,8 @@
   {:type "progress", :revision at, :whole true})
 
 (defn events
-  "Converts a watch response to events. A client resumes after the last event's revision, so a response must contain only
-  complete revisions."
+  "Converts an etcd watch response to events in the form of jepsen.balsa.stream. The last change of each revision in the
+  response is marked :whole, because an etcd client assumes that a response contains only complete revisions."
   [from-now? {:keys [created canceled compact_revision], changes :events, :as response}]
   (cond
     compact_revision [{:type "compacted"}]
@@ -156,7 +157,8 @@
                  (concat (rest items) [nil])))))
 
 (defn watch
-  "Like jepsen.balsa.stream/watch, for at most one selector. As in Kubernetes, a range read provides the initial keys."
+  "Like jepsen.balsa.stream/watch, but for at most one selector. An etcd watch cannot send the existing keys, so a new watch
+  first lists them with a range read, unless `form` is :poll."
   [url [selector] after form until]
   (let [[kind text] (some-> selector (str/split #"="))
         selected (if (= "key" kind) {:key (encode text)} (prefix-range text))]

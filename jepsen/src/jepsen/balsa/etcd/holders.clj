@@ -19,7 +19,8 @@
 (def ^:private attempts-max 6)
 
 (def lock
-  "The calls of the Lock service. :kept? checks with the servers that a grant is still valid."
+  "Functions for the Lock service: :acquire and :release send requests, :revision returns the revision of a successful Lock
+  response, and :kept? asks the servers whether that lock is still held."
   {:acquire (fn [^Client client lock-name lease] (.lock (.getLockClient client) (jetcd/->bytes lock-name) lease))
    :release (fn [^Client client ^LockResponse grant] (.unlock (.getLockClient client) (.getKey grant)))
    :revision (fn [^LockResponse grant] (.getRevision (.getHeader grant)))
@@ -30,7 +31,7 @@
                              (.getKvs ^GetResponse result)))))})
 
 (def election
-  "The calls of the Election service, in the same form as `lock`."
+  "Functions for the Election service, with the same keys as `lock`."
   {:acquire (fn [^Client client election-name lease]
               (.campaign (.getElectionClient client) (jetcd/->bytes election-name) lease (jetcd/->bytes "candidate")))
    :release (fn [^Client client ^CampaignResponse grant] (.resign (.getElectionClient client) (.getLeader grant)))
@@ -40,7 +41,8 @@
               (nil? (:error (jetcd/persist! servers #{:notleaderexception} proclaim)))))})
 
 (defn- acquire!
-  "Returns the :grant, if any attempt got one, and the errors of the attempts that were :abandoned."
+  "Sends the request up to attempts-max times, with random short deadlines. Returns the successful response, if any, as
+  :grant, and the errors of the failed attempts as :abandoned."
   [servers request]
   (loop [abandoned []]
     (let [{:keys [result error]} (jetcd/call! servers (random/one-of [10 50 200 200 700]) request)]
@@ -50,8 +52,8 @@
         :else {:abandoned (conj abandoned error)}))))
 
 (defn- repeat-call!
-  "Switches to the next server, and repeats the request up to twice, with deadlines near the commit latency. Returns the
-  number of failed calls."
+  "Switches to the next server, and repeats the request zero to two times. The deadlines are 2 to 20 ms, about the time of a
+  commit. Returns the number of failed calls."
   [servers request]
   (jetcd/next-server! servers)
   (count (filterv :error (repeatedly (random/below 3) #(jetcd/call! servers (random/between 2 20) request)))))

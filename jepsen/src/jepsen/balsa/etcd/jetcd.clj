@@ -91,7 +91,8 @@
        {:error (error failure)}))))
 
 (defn persist!
-  "Like call!, but retries until the call succeeds or has one of these errors. Throws an ex-info if that takes minutes."
+  "Like call!, but retries until the call succeeds or fails with one of `final-errors`. Throws an ex-info if it still fails
+  after two minutes."
   [servers final-errors f]
   (let [end (+ (System/currentTimeMillis) outage-ms-max)]
     (loop []

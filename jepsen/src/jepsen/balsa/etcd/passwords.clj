@@ -1,7 +1,7 @@
 (ns jepsen.balsa.etcd.passwords
   "The jetcd lock workload with password authentication, whose tokens expire within seconds. Each thread also holds a
-  dedicated lock for the whole run, with a client that only renews the lease. jetcd never re-authenticates that keep-alive
-  stream."
+  dedicated lock for the whole run, with a client that only renews the lease. jetcd never re-authenticates that client's
+  keep-alive stream, so the servers must accept renewals with an expired token."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -34,7 +34,8 @@
       (reset! user-added? true))))
 
 (defn- keep-lock!
-  "Acquires a lock and starts renewing its lease. The :renewal atom holds a promise that the next renewal delivers."
+  "Acquires a lock and starts renewing its lease with a separate client. In the result, the :renewal atom holds a promise
+  that is delivered by each successful renewal."
   [test servers]
   (let [result! #(:result (jetcd/persist! servers #{} %))
         lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))

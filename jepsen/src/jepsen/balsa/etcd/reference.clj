@@ -9,13 +9,13 @@
   (:import (io.balsa.testkit ServerProcess)))
 
 (defn- server
-  "A node's etcd process, not yet started. It serves the harness on the HTTP port, and the clients on the etcd port."
+  "Returns a node's etcd process, not yet started. It serves the harness on the HTTP port, and the clients on the etcd port."
   [{:keys [dir etcd etcd-ports nodes] :as test} net node]
   (let [{:keys [host http]} (net/address net node)
         peer-url #(str "http://" (net/dialled net % %))
         client-urls (str/join "," (map #(str "http://" host ":" %) [http (etcd-ports node)]))]
     (ServerProcess. node http
-                    ;; ServerProcess inserts Balsa's subcommand, which the shell drops.
+                    ;; ServerProcess passes Balsa's subcommand as the first argument. The shell removes it for etcd.
                     (net/command net node ["sh" "-c" "shift; exec \"$0\" \"$@\"" etcd])
                     ["--name" node
                      "--data-dir" (str (launch/data-dir test node))
@@ -27,7 +27,7 @@
                     (.toPath (io/file dir (str node ".log"))))))
 
 (defn- status
-  "The :role and :term of the etcd at this URL; nil if it does not serve requests."
+  "Returns the :role and :term of the etcd at this URL; nil if it does not serve requests."
   [url]
   (let [{:keys [header leader raftTerm]} (:body (kv/exchange! "POST" (str url "/v3/maintenance/status") {:body "{}"}))]
     (when raftTerm

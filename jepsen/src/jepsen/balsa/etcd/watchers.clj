@@ -16,7 +16,8 @@
            (java.lang AutoCloseable)))
 
 (def ^:private catch-up-ms-max
-  "The catch-up timeout. After a long outage, gRPC waits up to two minutes between connection attempts."
+  "How long to wait for a watch to deliver a write. After a long outage, gRPC waits up to two minutes between connection
+  attempts."
   150000)
 
 (defn- entries
@@ -39,13 +40,13 @@
             (onCompleted [_] (swap! log conj [:ended])))))
 
 (defn- put
-  "Returns the request that writes a value."
+  "Returns a function of a jetcd client that writes this value to one of the workload's keys, chosen at random."
   [value]
   (let [k (jetcd/->bytes (str "w/" (random/below 5)))]
     #(.put (.getKVClient ^Client %) k (jetcd/->bytes value))))
 
 (defn- revision
-  "The revision of a write."
+  "Returns the revision of a write."
   [^PutResponse response]
   (.getRevision (.getHeader response)))
 
@@ -66,7 +67,7 @@
     (let [servers (jetcd/servers test node)
           watching (jetcd/default-client test)
           log (atom [])]
-      ;; The watch starts in a working cluster, and is established before the first fault.
+      ;; Waits for a working cluster and for the watch's first event, so that the watch is established before any fault.
       (db/await-service test)
       (watch! watching log)
       (catch-up! servers log)
@@ -98,7 +99,8 @@
     at))
 
 (defn- examine
-  "The anomalies of one watcher. `writes` is a sorted map of all known revisions to their values."
+  "Returns the anomalies in one watcher's polls, by kind. `writes` is a sorted map from each known revision to the value that
+  was written at it."
   [writes [watcher polls]]
   (let [log (mapcat :log polls)
         events (for [[kind at value] log :when (= :event kind)] [at value])
@@ -132,7 +134,8 @@
                      (apply merge-with concat (map #(examine writes %) polls)))))
 
 (defn workload
-  "Returns a workload of writes and polls. In the final phase, each client polls until it has received one last write."
+  "Returns a workload of writes and polls. In the final phase, each client makes one last write, and waits until its watch
+  has delivered that write."
   [{:keys [concurrency]}]
   (let [values (atom 0)]
     {:client (map->Watcher {:ids (atom 0)})

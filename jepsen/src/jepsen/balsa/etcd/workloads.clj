@@ -14,7 +14,7 @@
   (:import (io.balsa.process Ports)))
 
 (defn- etcd-url
-  "The URL of a node's etcd port."
+  "Returns the URL of a node's etcd port."
   [{:keys [db etcd-ports]} node]
   (str "http://" (:host (net/address (:net db) node)) ":" (etcd-ports node)))
 
@@ -69,7 +69,8 @@
     {:anomalies [:lock-lost], :time-limit 20}]])
 
 (def ^:private careless-cleanup
-  "A planted bug: any abandoned call deletes the key if its own write is the latest, even if it did not create the key."
+  "The patch for a planted bug: a cancelled Lock or Campaign call deletes its queue key even if an earlier call created that
+  key. The key survives only if a later call has written it again."
   [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches

@@ -1,5 +1,6 @@
 (ns jepsen.balsa.health.attribution
-  "Checks that the servers of a healthy majority attribute a lasting fault to the right server and cause."
+  "Checks that, during a long fault, the servers of a healthy majority report the right health for each member in
+  /v1/cluster. A majority is healthy if its servers have no fault and can all reach each other."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.health.periods :as periods]
             [jepsen.balsa.history :as history]))
@@ -25,8 +26,9 @@
   #{"up" "slow" "behind" "unknown"})
 
 (defn- expectations
-  "Returns the acceptable health of each node as seen by the observers. Returns nil while a server starts, and during a
-  partial partition, because the correct health then depends on timing or on the current leader."
+  "Returns a map from each node to the health values that the `observers`, the servers of the healthy majorities, may report
+  for it. Returns nil while a server is starting, and during a partial partition, because the correct health then depends on
+  timing or on the current leader."
   [{:keys [cuts faults]} observers]
   (let [isolated (set (filter (fn [node] (every? #(and (cuts [node %]) (cuts [% node])) observers)) (keys faults)))
         complete (set (for [a isolated, b (remove isolated (keys faults)), cut [[a b] [b a]]] cut))]
@@ -42,8 +44,8 @@
        (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
 
 (defn- with-evidence
-  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if the period cannot be
-  checked."
+  "Adds the :expected health values to a period, and the :series of health reports to check, one per server of a healthy
+  majority. Returns nil if the expected health is uncertain, no write succeeded, or no server sent enough reports."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))
@@ -69,8 +71,8 @@
            :expected acceptable :reported (frequencies (map health run)))))
 
 (defn checker
-  "Fails if a server's reported health stayed wrong for too long. Otherwise, returns :unknown if a kind of disk fault was
-  never checked."
+  "Returns an invalid result if a server kept reporting the wrong health for a member; see lasting?. Otherwise, returns
+  :unknown if one of the test's kinds of disk fault occurred in no period that could be checked."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))

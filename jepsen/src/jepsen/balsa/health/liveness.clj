@@ -1,5 +1,5 @@
 (ns jepsen.balsa.health.liveness
-  "Checks that writes succeed while a healthy majority exists."
+  "Checks that writes succeed while a healthy majority exists: one whose servers have no fault and can all reach each other."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.health.periods :as periods]))
@@ -14,7 +14,8 @@
   (< outage-max (- end start)))
 
 (defn- healthy-spans
-  "Joins consecutive periods for as long as the same majority stays healthy, so that short faults are checked too."
+  "Merges consecutive periods into one span for as long as the same majority stays healthy, so that a series of short faults
+  is checked too. Omits the periods without a healthy majority."
   [all]
   (->> all
        (reduce (fn [spans {:keys [end epoch] :as period}]
@@ -28,20 +29,21 @@
        (filter (comp seq :majorities))))
 
 (defn- gaps
-  "Returns the parts of a span between its successful writes."
+  "Splits a span at the completion of each successful probe, and returns the parts."
   [probes {:keys [start end] :as span}]
   (let [successes (for [{:keys [type time]} probes :when (and (= :ok type) (< start time end))] time)]
     (for [[from to] (partition 2 1 (concat [start] successes [end]))]
       (assoc span :start from :end to))))
 
 (defn- patient-probes
-  "Returns the probes with a long timeout that began and ended in a span. The others can fail from latency alone."
+  "Returns the probes with a long timeout that began and ended within a span. Probes with a short timeout can fail merely
+  because the cluster is slow."
   [probes {:keys [start end]}]
   (filter #(and (:patient? %) (< start (:time (:invoked %))) (< (:time %) end)) probes))
 
 (defn checker
-  "Fails if no probe succeeded for too long although a majority was healthy. Otherwise, returns :unknown if a kind of disk
-  fault was never checked."
+  "Returns an invalid result if no probe succeeded for longer than outage-max although a majority was healthy. Otherwise,
+  returns :unknown if one of the test's kinds of disk fault occurred in no period that could be checked."
   [test history]
   (let [probes (periods/probes history)
         all (periods/periods test history)

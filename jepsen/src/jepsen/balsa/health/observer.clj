@@ -20,12 +20,13 @@
 (def ^:private stall-ms 1000)
 
 (def ^:private ^HttpClient http
-  "A dedicated client, because a connection that has carried writes can block on the disk."
+  "A separate HTTP client for health reports. A server moves a connection that has carried a write to its Raft thread, which
+  a hung disk can block."
   (-> (HttpClient/newBuilder) (.version HttpClient$Version/HTTP_1_1) .build))
 
 (defn- servers
-  "Returns each node's :pid and the :faults of its process and disk. Returns nil while the cluster has an :away entry, as
-  during the replacement or repair of a node."
+  "Returns each node's :pid and the :faults of its process and disk. Returns nil while a node is being replaced, repaired, or
+  kept down to force a snapshot."
   [{:keys [db nodes] :as test}]
   (when (empty? @(:away db))
     (into {} (for [node nodes
@@ -79,7 +80,7 @@
     (Thread/sleep (long report-interval-ms))))
 
 (defn- record-leader!
-  "Records the leader with this status if its term is later than the known one. Returns the later term."
+  "Records the node of this leader status if its term is later than `known-term`. Returns the later of the two terms."
   [{:keys [history]} known-term {:keys [node term]}]
   (if (and term (< known-term term))
     (:leader-term (history/record! history (assoc observation :f :leader :node node :leader-term term)))

@@ -2,9 +2,10 @@
   "Finds the periods of a history in which the state of the cluster is certain and constant. A period has:
 
     :start, :end  times in nanoseconds
-    :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting
-    :cuts         the links that are cut
-    :epoch        equal for consecutive periods if the servers that are healthy in both were also healthy in between"
+    :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting (no health report yet)
+    :cuts         the links that are cut, each as [from to]
+    :epoch        a counter. If two consecutive periods have the same epoch, a server that is healthy in both was also
+                  healthy between them."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.history :as history]
@@ -13,12 +14,13 @@
 (def second-nanos 1000000000)
 
 (def ^:private simple-steps
-  "The nemesis steps whose effect is fully described by the state after them. This excludes a rolling restart, for example."
+  "The nemesis operations whose effect is fully described by the state of the servers and links after them. A rolling
+  restart, for example, is not one of them: the servers that it stops are running again when it completes."
   #{:kill :start :pause :resume :start-partition :stop-partition :turn-clocks :correct-clocks :transfer-leadership
     :slow-down-disks :speed-up-disks :hang-disks :release-disks})
 
 (defn- after-step
-  "Returns the state after the record that begins or completes a step of a fault."
+  "Returns the cluster state after the record that begins or completes a nemesis operation."
   [state {:keys [f done? error proof servers value]}]
   (if done?
     (cond-> (-> state (update :steps dec) (assoc :servers servers))
@@ -50,14 +52,16 @@
                            machine-stall))))
 
 (defn- certain?
-  "Returns whether a state is certain enough to check. Proxy partitions are unreliable if servers rejoin, because those
-  bypass the proxies."
+  "Returns whether the cluster's state is known well enough to check. It is not while a nemesis operation is in progress, the
+  machine stalls, links are slow, or a node is being replaced or repaired, nor after a server or a nemesis operation has
+  failed. It is also not during a proxy partition in a test in which servers rejoin, because those servers bypass the
+  proxies."
   [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
   (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
 
 (defn probes
-  "Returns the completed writes of the probers."
+  "Returns the completed probe writes; see jepsen.balsa.availability."
   [history]
   (remove #(= :never-ended (:error %)) (history/completions (filter #(= :probe (:f %)) history))))
 
@@ -85,7 +89,8 @@
        set))
 
 (defn coverage
-  "Counts the checked periods :by-fault, and lists the test's disk faults that occur in none of them as :not-judged."
+  "Returns, as :by-fault, the number of checked periods in which each fault was active. :not-judged lists those of the test's
+  disk faults that were active in none."
   [test judged]
   (let [by-fault (frequencies (mapcat (fn [{:keys [cuts faults]}]
                                         (into (if (seq cuts) #{:partition} #{}) cat (vals faults)))

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.nemesis.damage
-  "Corrupts a file on each server of a minority. Each such server must quarantine its store and catch up. Balsa's guarantees
-  exclude corruption that looks like a crash, so this fault never overwrites LMDB's meta pages or the bytes of log/tail."
+  "Corrupts one file on each server of a minority. A server that detects the corruption must quarantine its store and catch
+  up. Balsa's guarantees exclude corruption that looks like a crash, so this fault never flips bits or zeroes pages in LMDB's
+  meta pages or in log/tail."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.crashes :as crashes]
@@ -28,7 +29,7 @@
     (take (inc (quot (count pages) 4)) (random/shuffled pages))))
 
 (defn damage!
-  "Applies this kind of damage to a file."
+  "Damages a file. The kind is :deleted, :emptied, :truncated (to half its length), :pages-zeroed or :bits-flipped."
   [^File file kind]
   (if (= :deleted kind)
     (io/delete-file file)
@@ -51,7 +52,8 @@
   (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
 
 (defn- index-of-new-write
-  "Writes a key, and returns a log index that no server had before its damage, or nil if that fails."
+  "Writes a key, and returns the leader's last log index after that write, or nil on failure. A damaged server can reach this
+  index only by replicating after its restart."
   [test]
   (when-let [leader (db/leader test)]
     (try
@@ -60,7 +62,8 @@
       (catch ExceptionInfo _ nil))))
 
 (defn- await-repair
-  "Waits until all servers have caught up, and deletes the quarantined stores as an operator would. Returns the proof."
+  "Waits until all servers have caught up, and deletes the quarantined stores as an operator would. Returns the fault's
+  :proof, a map with an entry for each node that quarantined a store."
   [{:keys [db] :as test} nodes]
   (run! #(db/status-soon test %) nodes)
   (let [index (db/await! test "a write" #(index-of-new-write test))]

@@ -6,7 +6,7 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private delays-ms
-  "The flush delays. All exceed 100 ms, above which a server must be reported as slow regardless of the others' speed."
+  "The flush delays. All exceed 100 ms, the delay from which Balsa reports a server as slow even if the others are as slow."
   [400 250 150])
 
 (def ^:private proof-attempts 40)
@@ -22,7 +22,8 @@
     (random/one-of [nodes (nemesis/targets test nil)])))
 
 (defn- await-blocked-flush
-  "Returns the proof that one of the nodes is waiting in a flush, or nil if none does within a few seconds."
+  "Waits up to about two seconds until one of the nodes is blocked in a flush. Returns {node :flush-blocked} as the fault's
+  :proof, or nil."
   [test nodes]
   (some #(when (flushes/blocked? (.pid (db/process test %))) {% :flush-blocked})
         (take proof-attempts (cycle nodes))))

@@ -18,9 +18,9 @@
          (every? #(and (= "voter" (:role %)) (<= index (:matchIndex % 0))) members))))
 
 (defn becomes-whole?
-  "Returns whether every node catches up with the leader's current log within 15 s, which allows for a server that is still
-  starting. Only then is it safe for a node to lose its disk. Returns nil immediately if there is no leader or a replacement
-  is in progress."
+  "Returns whether, within 15 s, every node is a voter and has caught up with the leader's current log. Only then is it safe
+  for a node to lose its disk. The wait allows for a server that is still starting. Returns nil immediately if there is no
+  leader, or if another node is being replaced or repaired."
   [test]
   (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
@@ -30,8 +30,8 @@
                  (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
-  "Waits until the node is a voter with a new data directory, and returns the proof. Calls absent! on each poll in which the
-  node is not listed as a member."
+  "Waits until the node is a voter whose data directory ID differs from `old-disk`, and returns the fault's :proof. Calls
+  absent! on each poll in which the node is not listed as a member."
   [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]
@@ -62,7 +62,8 @@
   (db/sync! test node))
 
 (defn- begin-replacement!
-  "Marks the node as :away. No other node loses its disk until this one is a voter again."
+  "Marks the node as :away, so that no other fault restarts it. Also sets :replacing?, so that no other node loses its disk
+  until this one is a voter again."
   [{:keys [db]} reason node disk]
   (reset! (:replacing? db) true)
   (swap! (:away db) assoc reason [node disk]))

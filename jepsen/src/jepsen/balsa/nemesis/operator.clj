@@ -9,8 +9,8 @@
   (:import (clojure.lang ExceptionInfo)))
 
 (defn- at-any-node
-  "Returns the step with an :await function that calls f with a random node's URL. If the request fails, the step has no
-  proof."
+  "Returns the nemesis operation with an :await function that calls f with a random node's URL. The result of f becomes the
+  operation's :proof. If a request of f fails, the operation has no proof."
   [test op f]
   (let [node (random/one-of (:nodes test))]
     (assoc op :value node :await #(try
@@ -20,7 +20,7 @@
                                         (throw failure)))))))
 
 (defn back-up!
-  "Takes a backup, which must be readable and contain a key that was written just before."
+  "Writes a key, and takes a backup. Throws an ex-info with :anomaly? if the backup is unreadable or lacks that key."
   [server]
   (let [marker (str "operator/" (history/now))
         _ (kv/put! server marker "")
@@ -35,7 +35,8 @@
     :backup-verified))
 
 (defn compact!
-  "Turns history on, writes a key, and drops all older changes."
+  "Turns history on, writes a key, and compacts the history up to the current revision. Throws an ex-info with :anomaly? if
+  the history then still begins before that write."
   [server]
   (kv/request! server "PUT" "/v1/history" {:body {:enabled true}})
   (let [{:keys [revision]} (kv/put! server "operator/compaction" "")

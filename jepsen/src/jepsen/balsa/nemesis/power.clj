@@ -1,5 +1,6 @@
 (ns jepsen.balsa.nemesis.power
-  "Power cuts, in which disks lose everything that was not flushed. The first one of each kind hits all servers."
+  "Power cuts, in which disks lose everything that was not flushed. Each of the two faults alternates between all servers and
+  a random subset, starting with all servers."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
@@ -8,7 +9,8 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private stall-ms
-  "After a flush that takes this long, a server flushes in the background, and so can get ahead of its disk."
+  "The flush delay that is applied before a disk is blocked. After such slow flushes, a server flushes in the background, and
+  so keeps running while a later flush is blocked."
   60)
 
 (defn- some-of
@@ -44,8 +46,8 @@
   (Thread/sleep (long (random/between 100 400)))
   (filterv #(flushes/blocked? (.pid (db/process test %))) nodes))
 
-;; In the worst case, the blocked disks belong to a majority that includes the leader, and that majority restarts first. It
-;; has lost every write from the blocked period, so acknowledging any of those would be a bug.
+;; Even rounds test the worst case: the blocked disks belong to a majority that includes the leader, and that majority
+;; restarts first. Its servers have lost every write that they received while blocked, so none may have been acknowledged.
 (defmethod nemesis/invoke! :cut-power-of-held-disks [{:keys [nodes] :as test} {:keys [round] :as op}]
   (if-let [leader (db/leader-soon test)]
     (let [majority (vec (take (inc (quot (count nodes) 2)) (cons leader (random/shuffled (remove #{leader} nodes)))))

@@ -20,7 +20,7 @@
   (apply swap! sockets disj closing))
 
 (defn- lost?
-  "Decides at random whether to drop a response, and counts the dropped ones."
+  "Decides at random whether to drop a chunk of response data, and counts the dropped chunks."
   [{:keys [loss lost]}]
   (and (< (rand) @loss) (swap! lost inc)))
 
@@ -75,7 +75,8 @@
     balancer))
 
 (defn lose-responses!
-  "From now on, drops this fraction of the responses by closing their connections. Returns how many were dropped so far."
+  "Sets the probability with which the balancer closes a connection instead of forwarding a chunk of response data. Returns
+  how often it has done so."
   [{:keys [loss lost]} share]
   (reset! loss share)
   @lost)

@@ -20,7 +20,7 @@
   (apply run-in-shell! "ip netns exec" node words))
 
 (defn- counted
-  "Returns how many packets the node's nftables rules have dropped."
+  "Returns how many packets the node's current nftables rules have dropped. heal! deletes the rules and their counters."
   [node]
   (transduce (map (comp parse-long second)) +
              (re-seq #"packets (\d+)" (in node "nft list table ip jepsen"))))

@@ -8,7 +8,8 @@
            (java.net URI)))
 
 (defn- configuration
-  "Returns a configuration for a single process that writes only below its prefix."
+  "Returns an nginx configuration that proxies this port to all nodes. nginx runs as a single foreground process, and writes
+  files only below its prefix directory."
   [{:keys [nodes nginx-directives] :as test} port]
   (str "daemon off; master_process off; pid pid; events {}\n"
        "http {\n"
@@ -22,7 +23,7 @@
        "}\n"))
 
 (defn- await-start
-  "Waits for the PID file, which nginx writes once it listens."
+  "Waits for the PID file, which nginx writes once it listens. Throws if nginx exits first."
   [^Process process prefix]
   (while (not (.exists (io/file prefix "pid")))
     (when-not (.isAlive process)
@@ -30,7 +31,8 @@
     (Thread/sleep 20)))
 
 (defn with-nginx
-  "Returns (f test), which runs while nginx serves the test's :nginx-url. Its logs stay in the run's directory."
+  "Starts nginx, calls f with the test and its :nginx-url, stops nginx, and returns the result of f. The logs of nginx stay
+  in the run's directory."
   [{:keys [dir] :as test} f]
   (let [prefix (io/file dir "nginx")
         port (Ports/free)

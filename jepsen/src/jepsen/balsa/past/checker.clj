@@ -5,9 +5,9 @@
     :read    {:key \"a\", :revision 15, :found [12 \"7\"]}                           a version is [revision value]
     :replay  {:from 10, :before {key version}, :to 15, :after {key version}, :changes [[revision key value previous]]}
 
-  Acknowledged writes and everything that was observed form one timeline per key, which every read must agree with. A write
-  with an unknown outcome joins the timeline when it is observed. A replay with a :node covers the complete history at that
-  server."
+  A replay lists all keys at two revisions, and watches the changes in between. One with a :node covers the complete history
+  at that server. The acknowledged writes and all observed versions form one timeline per key, with which every read must
+  agree. A write with an unknown outcome is part of the timeline only if it was observed."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
@@ -26,7 +26,8 @@
     [revision key (writes key)]))
 
 (defn- observations
-  "Returns what each read and listing says about each key, as maps of :key, :revision and :found."
+  "Returns the state of a key at a revision, as a map of :key, :revision and :found, for each read and for each key of each
+  listing. A key in `keys-written` that a listing lacks has nil as :found."
   [ops keys-written]
   (concat (values-of ops :read)
           (for [{:keys [from before to after index]} (values-of ops :replay)
@@ -45,8 +46,9 @@
   (reduce (fn [all [revision key value]] (update all key (fnil assoc (sorted-map)) revision value)) {} changes))
 
 (defn- wrong-read
-  "Returns the observation with the :expected version if it disagrees with the timeline, and otherwise nil. For a revision
-  after complete-to, a delete with an unknown outcome excuses a missing key."
+  "Returns the observation with the :expected version if it disagrees with the key's timeline, and otherwise nil. All changes
+  are known up to the revision `complete-to`. After that, a key may also be missing because of a delete with an unknown
+  outcome."
   [timelines unknown complete-to {:keys [key revision found] :as observation}]
   (let [[at value] (first (rsubseq (timelines key (sorted-map)) <= revision))
         expected (when value [at value])]
@@ -55,7 +57,8 @@
       (assoc observation :expected expected))))
 
 (defn- apply-change
-  "Applies a watched change to a listing. Stops with a :problem if it is out of order or has the wrong previous value."
+  "Applies a change from a watch to the :state of the keys. Ends the reduction with a :problem if the change is out of order,
+  or reports the wrong previous version."
   [{:keys [state last-revision]} [revision key value previous :as change]]
   (cond
     (< revision last-revision) (reduced {:problem :out-of-order, :change change})
@@ -64,7 +67,8 @@
     :else {:state (if value (assoc state key [revision value]) (dissoc state key)), :last-revision revision}))
 
 (defn- wrong-replay
-  "Returns a problem unless the first listing plus the changes equals the second, and no known change is missing."
+  "Returns nil if applying a replay's changes to its first listing yields its second listing, and no known change is missing.
+  Otherwise, returns a map that names the :problem."
   [timelines {:keys [from before to after changes index]}]
   (let [{:keys [state problem] :as result} (reduce apply-change {:state before, :last-revision (inc from)} changes)
         watched (set (map #(subvec % 0 3) changes))
@@ -80,9 +84,9 @@
             (assoc :index index, :from from, :to to))))
 
 (defn- lost?
-  "Returns whether an operation was rejected for missing history. This is an anomaly, because the workload reaches no history
-  limit. A stale read may report that history is off, because its server may not yet have applied the command that turned
-  history on."
+  "Returns whether an operation was rejected because its revision was unavailable. This is an anomaly, because the workload
+  reads only revisions that exist, and stays within the history's limits. Only a stale read may report that history is off,
+  because its server may not yet have applied the command that turned history on."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))

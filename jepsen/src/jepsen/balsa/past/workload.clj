@@ -16,12 +16,12 @@
 (def ^:private prefix "h/")
 (def ^:private key-count 12)
 (def ^:private page-size 4)
-(def ^:private span-max "The maximum number of revisions in an ordinary replay." 100)
+(def ^:private span-max "Limits the length of old replays, and the age of recent reads and replays, in revisions." 100)
 (def ^:private setup-attempts 1800)
 
 (defn pad
-  "Returns the text to store for a value, which is a number as a string. A multiple of four is repeated until the text has 1
-  to 3 KiB."
+  "Returns the text to store for a value, which is a number as a string. To create large values, a multiple of four is
+  repeated until the text has about 1, 2 or 3 KiB. Other values are unchanged."
   [value]
   (let [number (some-> value parse-long)]
     (if (and number (zero? (mod number 4)))
@@ -29,7 +29,7 @@
       value)))
 
 (defn unpad
-  "Returns the value for a stored text. A text that `pad` would not have produced matches no written value."
+  "Reverses `pad`. Returns [:corrupt text], which equals no written value, for a text that `pad` would not have produced."
   [text]
   (when text
     (let [[value] (str/split text #" " 2)]
@@ -48,7 +48,7 @@
             (recur (inc attempt))))))
 
 (defn- read!
-  "Returns the body of a GET. A read has no effect, so one without a response has failed."
+  "Returns the body of the response to a GET. Any failure is thrown with the :type :fail, because a read has no effect."
   [server target]
   (try
     (kv/request! server "GET" (str target "&timeout=" kv/*timeout-ms* "ms") {})

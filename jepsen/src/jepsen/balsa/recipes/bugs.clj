@@ -2,8 +2,9 @@
   "Planted bugs of the Java client, for jepsen.balsa.controls.")
 
 (def controls
-  "Two controls per recipe: one with direct connections, and one through the proxy. Each must cause one of its :anomalies.
-  Leaked queue entries are detected only in the final phases, so the controls for leaks have a short :time-limit."
+  "Two controls for each of the client's recipes: one with direct connections, and one through the proxy. Each bug must cause
+  one of the listed :anomalies. Leaked queue entries (:never-back) are detected only at the end of a run, so the controls for
+  leaks have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []
@@ -26,9 +27,9 @@
     {:anomalies [:inconsistent], :via "proxy"}]])
 
 (def patches
-  "Patches for the bugs that are not in io.balsa.bugs.BugZoo, by bug name. Each is [file snippet replacement]."
+  "The patches for the bugs that are not in io.balsa.bugs.BugZoo, by bug name. Each patch is [file snippet replacement]."
   {"a failed renewal extends the lease"
-   ;; The first patch is harmless on its own. Without it, a renewal would fail only after the lease is already lost.
+   ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
    [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]
     ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.recipes.cache
   "The workload for the Java client's CachedPrefix. Each write changes a few keys, and a manifest that lists all keys with
-  their values. A view of the cache is therefore consistent only if it matches its own manifest, regardless of which writes
-  succeeded."
+  their values. A view (a snapshot of the cache) is therefore consistent only if it matches its own manifest, regardless of
+  which writes succeeded."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -17,7 +17,8 @@
 (def ^:private key-count 16)
 
 (def ^:private catch-up-ms
-  "The timeout for the final catch-up: long enough for a watch to abandon an unresponsive connection."
+  "How long each cache may take to reach the newest write in the final phase: long enough for a watch to abandon an
+  unresponsive connection."
   75000)
 
 (def ^:private scheduled-faults
@@ -40,8 +41,9 @@
     (< before @newest)))
 
 (defn- read!
-  "Injects the operation's fault, if any, and collects the cache's views. Waits a limited time for the cache to reach the
-  newest acknowledged write. A :waiting fault instead disrupts a wait for a revision that is never reached."
+  "Injects the operation's fault, if any, and collects the cache's views. Normally waits a limited time for the cache to
+  reach the newest acknowledged write. With a fault of the stage :waiting, it instead waits for a revision that is never
+  reached, until the fault ends that wait."
   [host newest {{[stage kind] :fault, :keys [last?]} :value, :as op}]
   (let [ask! #(merge op (program/ask! (host/program! host) [:read %]))
         catch-up! #(ask! {:revision @newest, :wait-ms %})]
@@ -95,7 +97,7 @@
     :else (and missed? (true? reached))))
 
 (defn- phantom?
-  "Whether a view shows a write that was never sent, that failed, or that was acknowledged with another revision."
+  "Returns whether a view shows a write that was never sent, that failed, or that was acknowledged with another revision."
   [writes-by-id {:keys [manifest revision]}]
   (let [write (writes-by-id (:id manifest))]
     (and manifest
@@ -103,7 +105,8 @@
          (not= revision (:revision write)))))
 
 (defn check-cache
-  "Checks every view. Without anomalies, the result is :unknown unless the caches showed at least two states."
+  "Checks that every view is a state that the store had, that no cache goes back in time, and that each cache is as current
+  as it claims. Without anomalies, the result is :unknown unless the caches showed at least two different states."
   [_test history]
   (let [done (history/completions history)
         {writes :write, reads :read} (group-by :f done)

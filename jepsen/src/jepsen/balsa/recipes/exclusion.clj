@@ -1,7 +1,8 @@
 (ns jepsen.balsa.recipes.exclusion
-  "Checks the guarantees that locks, elections and semaphores have in common. A completed :hold has the :key of its grant,
-  its :writes, and the times at which the grant was requested (:asked), acquired (:got) and released (:gave). All times are
-  from the harness's clock, and are compared so that a delay can hide a safety violation but never cause a false alarm."
+  "Checks the guarantees that locks, elections and semaphores have in common. A grant is one acquisition of a lock, of
+  leadership or of a permit. A completed :hold operation has the :key of its grant, its :writes, and the times at which the
+  grant was requested (:asked), acquired (:got) and released (:gave). All times are from the harness's clock, and are
+  compared so that a delay can hide a safety violation but never cause a false alarm."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.spans :as spans]))
@@ -12,7 +13,7 @@
   10000)
 
 (defn rejected?
-  "Whether the servers rejected a write because its grant had ended."
+  "Returns whether the servers rejected a write because its grant had ended."
   [{:keys [type revision]}]
   (and (= :ok type) (nil? revision)))
 
@@ -22,26 +23,28 @@
   (some :alive? writes))
 
 (defn certain-time
-  "Returns the span in which a client certainly considered its grant alive."
+  "Returns [begin end key] for the time in which a client certainly considered its grant alive: from the acquisition to the
+  start of the last write at which the client reported the grant as alive."
   [{:keys [key got writes]}]
   [got (reduce max got (map :asked (filter :alive? writes))) key])
 
 (defn- unnoticed?
-  "Returns whether a write was rejected too soon after the client had reported its grant as alive. The client considers a
-  lease lost after two thirds of the TTL, so a live grant has a third of the TTL left, less 10% drift of each clock."
+  "Returns whether a write was rejected within a sixth of the TTL after the client had reported its grant as alive. The
+  client considers a lease lost after two thirds of the TTL, so a third remains. Clock drift of 10% on both the client and
+  the server reduces that third to a sixth."
   [ttl-ms {:keys [alive? asked answered] :as write}]
   (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
 
 (defn- ended-early?
-  "Whether a write was rejected within the time that remaining() had promised, although the client was not closed."
+  "Returns whether a write was rejected within the time that remaining() had promised, although the client was not closed."
   [{:keys [writes]}]
   (let [promised (reduce max 0 (for [{:keys [asked remaining]} writes :when (some-> remaining pos?)] (+ asked remaining)))]
     (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
 
 (defn- blocked?
   "Returns whether an acquisition failed with an unexpected error, or took longer than expiry-ms. The time counts from the
-  request or from the last kill of an application, whichever is later, and excludes the time in which the servers were
-  :stalled. This applies to the final phases, in which live clients hold their grants only briefly."
+  request or from the last kill of an application, whichever is later, and excludes the time in which the servers did not
+  respond (:stalled). Only acquisitions at the end of the run are checked, when live clients hold their grants only briefly."
   [tries {:keys [error asked got stalled] :or {stalled 0}}]
   (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
                 (or gave time))

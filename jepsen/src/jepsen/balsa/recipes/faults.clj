@@ -9,7 +9,7 @@
   1500000000)
 
 (def more-time-s
-  "How long a run may exceed its time limit on a slow machine, until each fault has had an effect."
+  "How long a run may exceed its time limit, so that each fault can take effect even on a slow machine."
   360)
 
 (defn possible
@@ -19,12 +19,14 @@
   (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
 
 (defn schedule
-  "Returns a schedule that cycles through the faults, one at a time. Each is repeated until (effective? completion)."
+  "Returns a schedule that cycles through the faults, one at a time. Each fault is repeated until `effective?` returns true
+  for the completed operation that carried it."
   [faults effective?]
   {:effective? effective?, :state (atom {:due 0, :faults (cycle faults)})})
 
 (defn with-next
-  "Returns (invoke op). If a fault is due, first replaces the operation's value with that fault."
+  "Calls `invoke` with the operation, and returns the result. If the schedule's next fault is due, first replaces the
+  operation's value with {:fault fault}."
   [{:keys [state effective?]} op invoke]
   (let [{:keys [due faults] :as before} @state]
     (if (and (<= due (history/now)) (compare-and-set! state before (assoc before :due Long/MAX_VALUE)))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.recipes.holding
-  "The shared workload for locks, elections and semaphores: applications acquire, write and release, with faults injected
-  while they wait or hold. A holder that has lost its grant still writes.
+  "The shared workload for locks, elections and semaphores: applications acquire a grant (a lock, leadership or a permit),
+  write, and release it, with faults injected while they wait or hold. A holder that has lost its grant still writes.
 
   A recipe is a map with the settings of jepsen.balsa.app.holder, and with these keys:
     :clients  the maximum number of applications
@@ -35,8 +35,8 @@
   [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
 
 (defn- poll!
-  "Polls f until its result satisfies done?, or for the lease expiry time. Returns the last result. Time spent in requests,
-  or after a failed request, does not count. Rethrows a failure that occurs after long-wait-ms."
+  "Polls f until its result satisfies done?, or until exclusion/expiry-ms has elapsed, and returns the last result. Only the
+  pauses after successful calls count as elapsed time. If f throws an ex-info, retries for up to long-wait-ms in total."
   [f done?]
   (let [end (+ (System/currentTimeMillis) long-wait-ms)]
     (loop [left exclusion/expiry-ms]
@@ -51,8 +51,8 @@
               (recur (if result (- left poll-ms) left))))))))
 
 (defn- with-stalls
-  "Returns (f) with :stalled, the time that an independent polling client meanwhile spent waiting for the servers or the
-  CPU."
+  "Calls f while another thread polls the application's server. Returns the result of f with :stalled, the nanoseconds that
+  the polling thread lost to slow or failed requests, or to waiting for the CPU."
   [{:keys [granted]} {:keys [server]} f]
   (let [start (history/now)
         done (promise)
@@ -87,7 +87,8 @@
     (delay (assoc (program/answer! app) :asked asked :answered (history/now)))))
 
 (defn- late-write!
-  "Isolates the holder until its grant has expired, and tells it to write before it can reach a server again."
+  "Pauses or disconnects the holder until its grant has expired, and tells it to write before it can reach a server again.
+  Returns the result of the write."
   [{:keys [granted]} {:keys [server] :as host} app kind key]
   @(host/isolated host kind
                   (fn []
@@ -119,8 +120,8 @@
            :writes (into [(assoc before :closed? closed?)] (map #(assoc % :closed? (or closed? (= :close kind)))) later))))
 
 (defn- hold!
-  "Acquires, uses and releases a grant. A holder that was isolated then acquires another, recorded as :again. A leader does
-  so without leaving the election."
+  "Acquires, uses and releases a grant. A holder that was paused or disconnected then acquires another, which is recorded as
+  :again. In an election, it does so without having withdrawn its candidacy."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)
@@ -192,7 +193,7 @@
      nothing-left]))
 
 (defn workload
-  "Returns the workload of a recipe. It has few clients, since each is a process."
+  "Returns the workload of a recipe. The number of clients is limited, because each is a separate process."
   [{:keys [check] :as recipe} opts]
   (let [clients (min (:clients recipe) (:concurrency opts))
         schedule (faults/schedule (faults/possible opts (concat slow-faults later-faults)) effective?)

@@ -19,7 +19,7 @@
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
 
 (defn program!
-  "Returns the application's program, restarted if kill! ended it."
+  "Returns the application's program. Starts a new process first if kill! has ended the previous one."
   [{:keys [program start! killed?]}]
   (when (compare-and-set! killed? true false)
     (reset! program (start!)))
@@ -32,8 +32,8 @@
   (program/kill! @program))
 
 (defn isolated
-  "Returns (f), which runs while the application is paused (:pause) or partitioned from all servers (:cut or :drop). After a
-  :cut, the blocked traffic is delivered late. After a :drop, the connections are closed."
+  "Calls f while the application is paused (:pause) or partitioned from all servers (:cut or :drop), and returns its result.
+  After a :cut, the blocked traffic is delivered late. After a :drop, the connections are closed instead."
   [{:keys [program balancer]} fault f]
   (if (= :pause fault)
     (program/signal! @program "STOP")

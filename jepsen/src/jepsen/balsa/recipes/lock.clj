@@ -1,5 +1,5 @@
 (ns jepsen.balsa.recipes.lock
-  "The Java client's DistributedLock and LeaderElection. The key of a grant is its fencing token."
+  "The workloads for the Java client's DistributedLock and LeaderElection. The :key of an acquisition is its fencing token."
   (:require [jepsen.balsa.kv :as kv]
             [jepsen.balsa.recipes.exclusion :as exclusion]
             [jepsen.balsa.recipes.holding :as holding]))
@@ -7,7 +7,8 @@
 (def ^:private settings {:resource "job", :permits 1, :ttl-ms 3000, :clients 3})
 
 (defn holders
-  "Returns the fencing tokens of all held locks. These are all the entries, because a lock without a holder has no waiters."
+  "Returns the fencing tokens of all held locks. An empty result also shows that no waiter remains, because a lock without a
+  holder has no waiters."
   [server]
   (mapv :fence (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))))
 

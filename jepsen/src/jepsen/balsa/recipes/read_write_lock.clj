@@ -1,5 +1,6 @@
 (ns jepsen.balsa.recipes.read-write-lock
-  "The Java client's DistributedReadWriteLock. The key of a grant is a writer's fencing token, or a reader's key."
+  "The workload for the Java client's DistributedReadWriteLock. The :key of a grant (an acquisition) is a writer's fencing
+  token, or the key that a reader has created in the store."
   (:require [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.random :as random]
@@ -25,13 +26,13 @@
   (if final? (= :holding stage) (pos? (random/below 3))))
 
 (defn- entries
-  "Returns the head of the queue, and the keys of the readers."
+  "Returns the fencing token of the client at the head of the lock's queue, if any, and the keys of the readers."
   [server]
   (into (lock/holders server) (map :key) (:items (kv/page server "rwlocks/index/" 1000))))
 
 (defn- effects
-  "Returns the span of revisions in which a grant certainly existed, or nil. A writer's token is issued before it waits for
-  the readers, so only its writes count."
+  "Returns [first-revision last-revision key] for the revisions at which a grant certainly existed, or nil. A writer receives
+  its fencing token before it waits for the readers, so its span covers only its successful writes."
   [{:keys [key writes] :as hold}]
   (if (writer? key)
     (when-let [revisions (seq (keep :revision writes))]
@@ -63,6 +64,6 @@
         (update :valid? #(if (and % (some zero? (vals figures))) :unknown %)))))
 
 (defn workload
-  "Returns the workload."
+  "Returns the workload, in which readers and writers compete for one lock."
   [opts]
   (holding/workload (assoc settings :check check-read-write-lock :granted entries :entries entries :read? read?) opts))

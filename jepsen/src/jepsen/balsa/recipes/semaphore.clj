@@ -1,5 +1,5 @@
 (ns jepsen.balsa.recipes.semaphore
-  "The Java client's Semaphore, with fewer permits than clients."
+  "The workload for the Java client's Semaphore, with fewer permits than clients."
   (:require [clojure.string :as str]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.recipes.exclusion :as exclusion]
@@ -16,12 +16,13 @@
   (mapv :key (:items (kv/page server "semaphores/pool/" 1000))))
 
 (defn- entries
-  "Returns the permits in use, and the first waiter."
+  "Returns the keys of the permits in use, and the fencing token of the client at the head of the queue, if any."
   [server]
   (into (in-use server) (lock/holders server)))
 
 (defn effects
-  "Returns the span of revisions in which a permit certainly existed. The permit's key ends with the first of them."
+  "Returns [first-revision last-revision key] for the revisions at which a permit certainly existed: from its creation, whose
+  revision is the last segment of its key, to its last successful write."
   [{:keys [key writes]}]
   (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]
     [granted (reduce max granted (keep :revision writes)) key]))
@@ -38,6 +39,6 @@
   (exclusion/check settings anomalies history))
 
 (defn workload
-  "Returns the workload."
+  "Returns the workload, in which the clients compete for two permits."
   [opts]
   (holding/workload (assoc settings :check check-semaphore :granted in-use :entries entries) opts))
