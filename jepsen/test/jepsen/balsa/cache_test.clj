@@ -5,14 +5,14 @@
             [jepsen.balsa.recipes.cache :as cache]))
 
 (defn- view
-  "The correct view after the write with this id, whose revision is ten times the id."
+  "Returns the correct view after the write with this id, whose revision is ten times the id."
   [id & {:as more}]
   (merge {:claimed (* 10 id), :revision (* 10 id), :manifest {:id id, :items {id id}}, :items {id id}} more))
 
 (def ^:private empty-view {:claimed 3, :revision 0, :manifest nil, :items {}})
 
 (defn- saw
-  "A read with these views."
+  "Returns a successful read that recorded these views (snapshots of the cache)."
   [views & {:as more}]
   [:ok :read nil (merge {:views views, :awaited 0, :reached true} more)])
 

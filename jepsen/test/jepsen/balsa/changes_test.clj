@@ -5,7 +5,7 @@
             [jepsen.balsa.histories :refer [in-turn]]))
 
 (defn- put
-  "An acknowledged write, as an operation."
+  "Returns an acknowledged write, as an operation."
   [revision key value]
   [:ok :write [[key value]] {:calls [{:f :put, :type :ok, :key key, :value value, :start revision, :end revision,
                                       :revision revision, :mod-revision revision}]}])
@@ -17,7 +17,7 @@
                                     :then (for [[key value] pairs] {:put {:key key, :value value}})}]}])
 
 (defn- told
-  "Returns an operation with the steps of a watcher of the prefix a and the key b."
+  "Returns a :watch operation in which this watcher received these steps. It watches the prefix a and the key b."
   [watcher & steps]
   [:ok :watch {:watcher watcher, :selectors ["prefix=a" "key=b"], :steps (vec steps)}])
 

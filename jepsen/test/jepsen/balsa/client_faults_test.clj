@@ -9,7 +9,8 @@
 (def ^:private interrupted [:fail :hold {:fault [:waiting :interrupt]} {:error :interrupted}])
 
 (defn- cut
-  "Returns the operation of a disconnected holder. alive? is whether the holder reported its grant as alive after the cut."
+  "Returns the operation of a holder that was disconnected from the servers. alive? is whether its client still reported the
+  lease as alive afterwards."
   [alive?]
   [:ok :hold {:fault [:holding :cut]} {:writes [{:alive? true} {:alive? alive?}], :again {:type :ok}}])
 

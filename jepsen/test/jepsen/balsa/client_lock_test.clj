@@ -21,7 +21,7 @@
 (def ^:private paused (hold 1 0 [(write 1 2000 2) (write 4000 0 nil)]))
 
 (defn- verdict
-  "Returns true, :unknown, or the kinds of anomaly."
+  "Returns the checker's verdict for these operations: true, :unknown, or the set of the kinds of anomaly found."
   [ops]
   (let [result (lock/check-lock {} (apply in-turn ops))]
     (or (:valid? result) (set (keys (dissoc result :valid? :held :late-writes-refused))))))

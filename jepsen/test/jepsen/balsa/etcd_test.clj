@@ -9,7 +9,7 @@
 (def ^:private delete-b {:type "DELETE", :kv {:key "Yg==", :mod_revision "5"}})
 
 (defn- resumed
-  "The steps of a resumed watch that receives these responses."
+  "Returns the steps of a resumed watch that receives these responses."
   [& responses]
   (watch/steps false false (mapcat #(gateway/events false %) responses)))
 

@@ -5,22 +5,22 @@
             [jepsen.balsa.histories :refer [history]]))
 
 (defn- ops
-  "Returns the records of n operations."
+  "Returns the invocation and completion records of n operations of the kind f with this outcome."
   [n type f & [more]]
   (apply concat (repeat n [[0 :invoke f nil more] [0 type f nil more]])))
 
 (defn- fault
-  "Returns the records of a confirmed fault."
+  "Returns a vector with one record: a fault of this kind, with a proof that it took effect."
   [kind]
   [[:nemesis :info kind nil {:fault kind, :proof {"n1" :hit}}]])
 
 (defn- leader
-  "Returns the records of a leader in this term."
+  "Returns a vector with one record, which observes a leader in this term."
   [term]
   [[:observer :info :leader nil {:leader-term term}]])
 
 (defn- check
-  "Checks a history that starts with a leader in term 1."
+  "Checks a history of a cluster of `size` nodes. The history starts with a leader in term 1, followed by the parts."
   [size faults parts]
   (evidence/checker {:nodes (range size), :faults (zipmap faults (repeat []))}
                     (apply history (apply concat (leader 1) parts))))

@@ -18,13 +18,14 @@
   (into {} (for [node nodes] [node {:pid node, :faults (faults node #{})}])))
 
 (defn- step
-  "Returns the two records of a step, after which the servers have these faults."
+  "Returns the start and completion records of a nemesis operation at this time, after which the servers have these faults."
   [seconds f faults & {:as more}]
   (let [op {:process :nemesis, :type :info, :f f, :time (nanos seconds)}]
     [op (merge (update op :time inc) {:done? true, :servers (servers faults)} more)]))
 
 (defn- writes
-  "Returns one :patient? (long-timeout) probe per second. Those in the given range time out."
+  "Returns the records of one :patient? (long-timeout) probe per second. The probes of the seconds `from` through `to` time
+  out, and the others succeed."
   [from to]
   (for [t (range 31)
         op [{:type :invoke, :time (nanos (+ t 0.1))}
@@ -32,7 +33,8 @@
     (assoc op :process t :f :probe :patient? true)))
 
 (defn- reports
-  "Returns one report a second by a node. Servers are up unless specified."
+  "Returns a node's health reports, one per second from `from` until before `to`. Each server is reported as up unless the
+  map `health` has another value for it."
   [node from to health]
   (for [t (range from to)]
     {:process :observer, :type :info, :f :health, :node node, :pid node, :time (nanos t)
@@ -47,7 +49,7 @@
                         parts)))
 
 (defn- cut
-  "Returns a step that partitions n1 from these nodes."
+  "Returns the records of a nemesis operation that partitions n1 from these nodes after one second."
   [& others]
   (step 1 :start-partition {} :value [:shape (mapcat (fn [other] [["n1" other] [other "n1"]]) others)]))
 

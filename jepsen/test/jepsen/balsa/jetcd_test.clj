@@ -6,7 +6,7 @@
             [jepsen.balsa.histories :as histories]))
 
 (defn- anomalies
-  "The kinds of anomalies in a result."
+  "Returns the kinds of anomalies in a result."
   [result]
   (set (for [[kind examples] result :when (vector? examples)] kind)))
 
@@ -65,7 +65,7 @@
                                         [[:ok :poll nil {:watcher 1, :log (last logs), :through 4}]]))))
 
 (defn- events
-  "The events of these revisions."
+  "Returns the events of these revisions."
   [& revisions]
   (mapv (fn [revision] [:event revision (str revision)]) revisions))
 

@@ -9,7 +9,7 @@
 (def ^:private nothing {:revision 0, :found nil, :version 0, :create-revision 0, :mod-revision 0})
 
 (defn- holds?
-  "Whether the condition of a write holds."
+  "Returns whether the condition of a write holds."
   [{:keys [if-match if-none-match]} {:keys [found mod-revision]}]
   (cond
     if-match (= if-match mod-revision)
@@ -59,7 +59,7 @@
                (filter #(<= (:start %) first-end) calls))))))
 
 (defn- random-call
-  "Returns a random request near the time of step i, without its response."
+  "Returns a random request, without its response, whose interval includes the time 10 * i."
   [i register]
   (let [time (* 10 i)
         interval {:id i, :key "x", :start (- time (random/below 25)), :end (+ time (random/below 25))}]
@@ -102,8 +102,8 @@
           (recur (inc i) next-register (conj calls done)))))))
 
 (defn- damaged
-  "Returns the history with one random call changed: its value, one of its version or revision numbers, or its end time. If
-  the chosen call has no response, the history is unchanged."
+  "Returns the history with one random call changed: the value that it read, one of its version or revision numbers, or its
+  end time. If the chosen call has no response, the history is unchanged."
   [calls]
   (let [i (random/below (count calls))
         {:keys [f type conflict] :as call} (nth calls i)

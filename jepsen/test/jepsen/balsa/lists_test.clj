@@ -31,7 +31,8 @@
                                                [0 :ok :read ["x" [2 1]]]))))))
 
 (defn- verdict
-  "Returns the name and length of the history's cycle, or else :valid or the set of other anomalies."
+  "Returns [anomaly cycle-length] if the history has a dependency cycle, :valid if it is valid, and otherwise the set of its
+  other anomalies."
   [records]
   (let [{:keys [valid? anomaly cycle] :as found} (lists/check {} records)]
     (cond
@@ -73,7 +74,8 @@
                                 [:ok :txn [[:append "x" 1]]])
     ["G-single-realtime" 2] (in-turn [:ok :txn [[:append "x" 1]]]
                                      [:ok :txn [[:r "x" []]]])
-    ;; T1 does not see T2's append to x. T2 ends before T3 begins. T3 does not see T1's append to y, which closes the cycle.
+    ;; The first transaction does not see the second's append to x. The second ends before the third begins. The third does
+    ;; not see the first's append to y, which closes the cycle.
     ["G2-realtime" 3] (history [0 :invoke :txn [[:r "x" nil] [:append "y" 1]]]
                                [1 :invoke :txn [[:append "x" 1]]]
                                [1 :ok :txn [[:append "x" 1]]]

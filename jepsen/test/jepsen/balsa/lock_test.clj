@@ -25,7 +25,7 @@
     :unknown [(hold 1 [0 1 9] 2) (hold 3 [10 11 19] 4)]
     :unknown [(hold 1 [0 1 3000] :fence_lost) (who-during nil 2500 2600)]
     true [(hold 1 [0 1 3000] 2 :fence_lost) (who-during 1 5 6) (hold 3 [1990 2500 2600] 4) (who 3 "p3") (who nil nil)]
-    ;; The query may have been served before the grant, or after the lease expired.
+    ;; Valid: a query that finds no holder may have been served before the lock was granted, or after the lease expired.
     true [(hold 1 [0 9 3000] :fence_lost) (who-during nil 8 20) (who-during 1 30 40) (who-during nil 50 2100)]
     #{:holder-denied} [(hold 1 [0 1 3000] :fence_lost) (who-during nil 5 6)]
     #{:holder-denied} [(hold 1 [0 1 3000] 2) (who-during nil 2500 2600)]

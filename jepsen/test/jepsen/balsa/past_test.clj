@@ -6,7 +6,7 @@
             [jepsen.balsa.past.workload :as workload]))
 
 (def ^:private writes
-  "Key a is created, updated and deleted. Key b is created, after a delete that changed nothing."
+  "Three writes, which create, update and delete key a. The first also deletes the missing key b, and the second creates b."
   [[:ok :write {:writes {"a" "1", "b" nil}, :revision 1, :changed ["a"]}]
    [:ok :write {:writes {"a" "2", "b" "3"}, :revision 3, :changed ["a" "b"]}]
    [:ok :write {:writes {"a" nil}, :revision 5, :changed ["a"]}]])
@@ -18,12 +18,12 @@
   {:from 0, :before {}, :to 9, :after {"b" [3 "3"]}, :changes changes, :node "n1"})
 
 (defn- check
-  "Checks the writes followed by these operations."
+  "Returns the checker's result for `writes` followed by these operations."
   [test & ops]
   (past/check (merge {:nodes ["n1"]} test) (apply histories/in-turn (concat writes ops))))
 
 (defn- anomalies
-  "Returns the kinds of anomaly in the writes followed by these operations."
+  "Returns the kinds of anomaly that the checker finds in `writes` followed by these operations."
   [& ops]
   (let [result (apply check {} ops)
         kinds [:wrong-reads :wrong-replays :never-written :contradictions :applied-twice :history-lost]
@@ -32,7 +32,7 @@
     found))
 
 (defn- read-of
-  "A successful read."
+  "Returns a successful read."
   [key revision found]
   [:ok :read {:key key, :revision revision, :found found}])
 
@@ -68,7 +68,7 @@
     (are [expected replay] (= expected (problem replay))
       nil {}
       nil {:from 1, :before {"a" [1 "1"]}, :to 4, :after {"a" [3 "2"], "b" [3 "3"]}, :changes [update-a create-b]}
-      :missed-change {:changes [create-b]} ; Both listings are consistent with these changes.
+      :missed-change {:changes [create-b]} ; The listings agree with this change, but key a's changes are missing.
       :missed-change {:changes [create update-a delete]}
       :out-of-order {:changes [create update-a delete create-b]}
       :out-of-order {:from 1}

@@ -4,7 +4,7 @@
             [jepsen.balsa.program :as program]))
 
 (defn -main
-  "Echoes each input line, after logging a line as a library might."
+  "Prints :ready, and then echoes each input line. Before each response, writes a log line to System/out as a library might."
   []
   (loop [answer (pr-str :ready)]
     (when answer

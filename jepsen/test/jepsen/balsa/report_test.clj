@@ -12,7 +12,7 @@
            (java.nio.file.attribute FileAttribute)))
 
 (defn- at
-  "Returns the record with this time in milliseconds."
+  "Returns the record with its :time set to this many milliseconds."
   [ms op]
   (assoc op :time (* ms 1000000)))
 
@@ -43,7 +43,7 @@
            served-again-after))))
 
 (defn- continued
-  "Returns the run, followed by these records."
+  "Returns the history `run`, followed by these records."
   [& records]
   (map-indexed #(assoc %2 :index %1) (concat run records)))
 

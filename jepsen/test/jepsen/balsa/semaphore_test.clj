@@ -41,7 +41,7 @@
     true [late (hold 3 [0 4 9] (write [5 6] true 4)) (hold 9 [0 17000 17900] (write [17001 17002] true 10)) (look 0)]
     true [late (last-hold 21 [20000 26000 26001]) (last-look 0)]
     true [late (killed 20 [20000 20001 30000]) (last-hold 21 [20000 36000 36001]) (last-look 0)]
-    ;; A client may be delayed between checking its permit and writing.
+    ;; Valid: the permit may expire while a write is delayed, even though the client considered it valid before the write.
     true [late (hold 3 [0 1 4000] (write [2 3900] true nil))]
 
     #{:too-many-in-use} [late (look 3)]

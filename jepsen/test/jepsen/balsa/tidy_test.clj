@@ -9,7 +9,7 @@
 (def ^:private columns-max 125)
 
 (defn- sources
-  "The Clojure files below a directory of the module."
+  "Returns the Clojure files below a directory of the module."
   [directory]
   (filter #(str/ends-with? (.getName ^java.io.File %) ".clj") (file-seq (io/file directory))))
 
@@ -21,7 +21,7 @@
       (into [] (take-while #(not= ::end %)) (repeatedly #(read {:eof ::end, :read-cond :preserve} in))))))
 
 (defn- documented?
-  "Whether a definition of a function, a macro or a namespace has its docstring."
+  "Returns whether a definition of a function, a macro or a namespace has its docstring."
   [[_ _ docstring]]
   (string? docstring))
 
