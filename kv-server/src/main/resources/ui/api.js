@@ -21,7 +21,7 @@ export class Refused extends Error {
   }
 }
 
-/** The server did not respond. */
+/** A network failure or a timeout, as opposed to an error response. */
 export class Silent extends Error {}
 
 /** @typedef {Record<string, string | number | true | null | undefined>} Parameters */
@@ -77,7 +77,8 @@ export async function get(path, parameters = {}) {
 }
 
 /**
- * Like {@link get}, but reads this server's local state if no leader is available.
+ * Like {@link get}, but repeats the request as a stale read of this server's local state after a status of 503 or higher,
+ * as when no leader is available.
  *
  * @param {string} path
  * @param {Parameters} parameters
@@ -105,7 +106,8 @@ export async function getEvenIfStale(path, parameters) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
-  // Uses POST, which proxies do not retry. This content type passes the cross-site check even if a proxy changes the Host header.
+  // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. An HTML form cannot send this
+  // content type, so the server's check for cross-site requests accepts it even if a proxy changes the Host header.
   const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
   return parse(await response.text());

@@ -1,6 +1,6 @@
 /**
- * Keys that are not valid UTF-8. In a string, each invalid byte is kept as a lone surrogate from U+DC80 to U+DCFF, which
- * no text contains. Such a key can therefore be compared, split and sent back like any other.
+ * Represents keys that are not valid UTF-8 as strings. Each invalid byte becomes a lone surrogate from U+DC80 to U+DCFF, which
+ * valid text never contains. Such a key can therefore be compared, split and sent back like any other.
  */
 
 const SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;

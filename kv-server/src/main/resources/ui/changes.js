@@ -3,7 +3,7 @@
 import { Refused, Silent, send } from './api.js';
 import { parse } from './binary.js';
 
-/** The pause between reads of the stream, so that changes arrive in batches. The server keeps the watch position meanwhile. */
+/** The pause between two reads of the stream, so that the page processes frequent changes in batches. */
 const GULP_MILLIS = 100;
 const AGAIN_MILLIS = 2_000;
 
@@ -13,7 +13,7 @@ const AGAIN_MILLIS = 2_000;
  *
  * @param {string} prefix
  * @param {(events: WatchEvent[]) => void} tell
- * @param {(problem: Refused | Silent | null) => void} fail called with null when the watch is connected
+ * @param {(problem: Refused | Silent | null) => void} fail called with each error, and with null whenever the watch has connected
  * @returns {{ stop: () => void }}
  */
 export function changes(prefix, tell, fail) {

@@ -13,10 +13,13 @@ import { serverTable } from './servers.js';
 import { setTitle } from './title.js';
 
 const EVERY_MILLIS = 2_000;
-/** Elections are reloaded regularly: details arrive shortly after an election, and servers that were down report theirs later. */
+/**
+ * How often the election history is reloaded while the term is unchanged. The details of an election can arrive after the term
+ * has changed, for example from a server that was down.
+ */
 const ELECTIONS_EVERY_MILLIS = 10_000;
 
-/** Kept at module level, so that the samples survive a switch to another view. */
+/** Kept at module level, so that the recorded operation rates survive a switch to another view. */
 const history = new OperationHistory();
 
 /**

@@ -4,7 +4,7 @@ import { el } from './dom.js';
 import { counted, line } from './format.js';
 import { dump } from './value.js';
 
-/** Limits the time and memory for the comparison table. Larger changed regions are shown as completely replaced. */
+/** The limit on old lines times new lines in a changed region. A larger region is not aligned, but shown as completely replaced. */
 const TABLE_CELLS_MAX = 4_000_000;
 const CONTEXT_LINES = 2;
 const SHOWN_LINES_MAX = 2_000;
@@ -101,7 +101,7 @@ function align(before, after) {
 }
 
 /**
- * Returns a function that gives the length of the longest common subsequence of the suffixes from i and from j.
+ * Returns a function of (i, j) that gives the length of the longest common subsequence of `before.slice(i)` and `after.slice(j)`.
  *
  * @param {string[]} before
  * @param {string[]} after

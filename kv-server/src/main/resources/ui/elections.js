@@ -38,7 +38,7 @@ export function electionList() {
 }
 
 /**
- * Computes how long each leader led: until the next election, or until now for the current leader.
+ * Computes how long each leader led: until its last message before the next election, or until now if no election has followed.
  *
  * @param {Election[]} elections the latest first
  * @param {Cluster} cluster

@@ -65,7 +65,8 @@ export function time(date) {
 }
 
 /**
- * Formats a version's time with milliseconds. A truncated time would select an earlier version if used on the command line.
+ * Formats the time of a key's version, including milliseconds. A user may copy it into a command that reads the key at that time,
+ * where a time without milliseconds would select an earlier version.
  *
  * @param {Date} date
  */

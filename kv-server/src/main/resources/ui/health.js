@@ -10,8 +10,8 @@
  */
 
 /**
- * Returns the headline for a cluster. The verdict is optional, because behind a load balancer the response may come from an
- * earlier release that reports none.
+ * Returns the headline for a cluster. The health fields may be missing, because behind a load balancer the response may come from
+ * a server of an earlier release.
  *
  * @param {Cluster} cluster
  * @returns {Health}

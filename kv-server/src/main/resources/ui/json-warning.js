@@ -4,7 +4,7 @@ import { el, fill } from './dom.js';
 
 /**
  * @param {HTMLTextAreaElement} area
- * @param {HTMLButtonElement} save is relabeled while the warning is visible
+ * @param {HTMLButtonElement} save the Save button, which is labelled “Save anyway” while the warning is visible
  */
 export function jsonWarning(area, save) {
   const node = el('p', { class: 'notice', role: 'alert', hidden: true });
@@ -21,7 +21,7 @@ export function jsonWarning(area, save) {
   return {
     node,
     /**
-     * Returns whether the edit may be saved, and shows the warning if not. Saving the same text again confirms it.
+     * Returns whether the edit may be saved, and shows the warning if not. A second attempt without further edits is allowed.
      *
      * @param {KeyValue | null} stored
      */

@@ -8,7 +8,7 @@ import { versionRow } from './version-row.js';
 const PAGE_SIZE = 20;
 /**
  * The maximum number of reloads while the newest version has no timestamp. A timestamp is recorded shortly after the write, but
- * old versions never get one.
+ * some old versions have none, so the reloads must be limited.
  */
 const RELOADS_FOR_TIME = 5;
 
@@ -22,7 +22,7 @@ export class KeyVersions {
   #key;
   #mayWrite;
   #reloadKey;
-  /** @type {VersionPage | null} all pages so far */
+  /** @type {VersionPage | null} all loaded pages, merged into one */
   #loaded = null;
   /** @type {number | null} the key's revision when the versions were loaded; null: they must be loaded again */
   #loadedAt = null;

@@ -10,7 +10,7 @@ import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-/** The polling interval. Polling is the fallback for when the watch is disconnected or the token lacks permission to watch. */
+/** The polling interval. Polling keeps the view current even if the watch is disconnected or the token may not watch. */
 const EVERY_MILLIS = 2_000;
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;

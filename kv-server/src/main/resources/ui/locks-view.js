@@ -1,4 +1,4 @@
-/** The Locks view: each lock's holder, remaining lease time and waiters. Application leader elections are locks too. */
+/** The Locks view: each lock's holder, remaining lease time and waiters. It includes the locks of applications' elections. */
 
 import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';

@@ -88,7 +88,7 @@ function showWho(access) {
 /** @param {HashChangeEvent} event */
 function navigate(event) {
   if (!confirmDiscard()) {
-    history.pushState(null, '', event.oldURL); // The URL has already changed; restoring it this way fires no event.
+    history.pushState(null, '', event.oldURL); // Restores the previous URL without firing another hashchange event.
   } else if (!shown?.follow?.()) {
     void show();
   }

@@ -5,7 +5,11 @@ const KEPT_MILLIS = 5 * 60_000;
 const WINDOW_MILLIS = 10_000;
 
 /** @typedef {'writes' | 'reads'} Kind */
-/** @typedef {{ at: number, millis: number, counts: Record<Kind, number[]> }} Sample the counts in the `millis` before `at` */
+/**
+ * The number of operations in each latency bucket, during the `millis` milliseconds before the time `at`.
+ *
+ * @typedef {{ at: number, millis: number, counts: Record<Kind, number[]> }} Sample
+ */
 /** @typedef {{ perSecond: number, half: string | null, most: string | null }} Figures */
 
 export class OperationHistory {
@@ -66,7 +70,7 @@ export class OperationHistory {
   }
 
   /**
-   * Formats a percentile as the bound of its histogram bucket. It is not interpolated, because the distribution within a bucket
+   * Formats a percentile as a bound of its histogram bucket. It is not interpolated, because the distribution within a bucket
    * is unknown.
    *
    * @param {number[]} counts

@@ -1,4 +1,7 @@
-/** A run is overdue after this time. With the 2 s between runs, a view therefore reports outdated data within 5 s. */
+/**
+ * How long a run of the task may take before `onOverdue` is called. The views pause 2 s between runs, so they warn of outdated
+ * data within 5 s after the server stops responding.
+ */
 const OVERDUE_MILLIS = 2_500;
 
 /**

@@ -1,7 +1,8 @@
 /** Checks the token's permissions, so that the page requests only readable ranges. The server rejects a partly readable range. */
 
 /**
- * Returns the shortest prefixes for which one of these permissions is granted.
+ * Returns the sorted prefixes for which one of these permissions is granted. Omits single-key grants, and any prefix that a
+ * shorter one already covers.
  *
  * @param {Access} access
  * @param {Grant['rights']} rights

@@ -18,7 +18,8 @@ export function sizeOf(item) {
 }
 
 /**
- * Returns why the value cannot be edited safely in a browser, or null if it can. A textarea normalizes line endings.
+ * Returns why the value cannot be edited safely in a browser, or null if it can. A textarea can hold neither binary data nor
+ * mixed line endings.
  *
  * @param {KeyValue} item
  */
