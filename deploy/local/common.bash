@@ -41,7 +41,7 @@ report_build_progress() {
   done
 }
 
-# run_maven ARGUMENT...: reports the progress of a build. Maven's output is shown only if the build fails.
+# run_maven ARGUMENT...: runs Maven and reports its progress. Maven's own output is shown only if the build fails.
 run_maven() {
   local output escape=$'\033'
   if ! output=$(set -o pipefail && cd "$ROOT" && mvn -B "$@" 2>&1 | report_build_progress); then
@@ -60,7 +60,7 @@ build_jar() {
   touch "$JAR" # Maven does not rewrite an unchanged jar, which would then always look stale.
 }
 
-# Whether any source is newer than the jar.
+# Succeeds if any of the jar's source files or POMs is newer than the jar.
 jar_is_stale() {
   [[ -n $(find "$ROOT/pom.xml" "$ROOT"/kv-{client,server}/pom.xml "$ROOT"/kv-{client,server}/src/main "$ROOT/kv-server/src/build" \
     "$ROOT"/kv-server/etcd-proto/{pom.xml,src} -newer "$JAR" -type f -print) ]]
