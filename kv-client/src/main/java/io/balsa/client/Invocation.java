@@ -119,7 +119,10 @@ final class Invocation<T> {
     private @Nullable Runnable cancelPhaseTimer;
 
     private @Nullable Runnable cancelDeadline;
-    /** How long the server took to request the next attempt, which must not time out sooner; otherwise 0. */
+    /**
+     * The round-trip time of a rejected attempt that is about to be resent to the same server, or 0 if there is none.
+     * The timeout of the new attempt is extended, if necessary, to exceed this time.
+     */
     private long roundTripNanos;
 
     private int redirectsInARow;

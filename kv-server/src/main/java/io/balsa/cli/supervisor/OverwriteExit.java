@@ -24,7 +24,8 @@ public final class OverwriteExit implements AutoCloseable {
     private void watch(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
         messages.loadClasses();
         try {
-            // Waits for a second finding, so that a regular exit can return the program's code.
+            // Halts only after two consecutive checks have found the jar overwritten. If the supervised program has
+            // just ended, this gives the command time to exit normally, with the program's exit code.
             String previous = null;
             while (!closed.await(INTERVAL_SECONDS, TimeUnit.SECONDS)) {
                 String overwrite = isProgramRunning.getAsBoolean() ? null : files.overwrite();

@@ -120,7 +120,9 @@ final class Puller implements AutoCloseable {
 
     private @Nullable Result applyUnder(RolloutLock rollout, FileSet wanted) throws IOException, InterruptedException {
         if (heldBack != null) {
-            requireNoOtherTrial(rollout, wanted); // Avoids acquiring the lock for each retry.
+            // The last attempt stopped because another host had not reloaded these files successfully. Check that
+            // first, so that retries do not acquire the rollout lock while the files are still held back.
+            requireNoOtherTrial(rollout, wanted);
         }
         Held held = rollout.poll(wanted);
         if (held == null) {
