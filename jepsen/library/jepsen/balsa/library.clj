@@ -33,7 +33,8 @@
   (teardown! [_ _])
   (close! [_ _] (balsa/close! client)))
 
-;; Ends a generator once (conclusive? history) is true. Checks first at the time check-at, then every five seconds.
+;; Wraps a generator, and ends it once (conclusive? history) is true. The first check happens at the time check-at, and
+;; further checks follow every five seconds.
 (defrecord UntilConclusive [conclusive? check-at history generator]
   gen/Generator
   (op [this test ctx]
@@ -48,7 +49,8 @@
                :generator (gen/update generator test ctx event))))))
 
 (defn- check-evidence
-  "Runs the checker of jepsen.balsa.evidence, after converting the test's list of :faults to the map that it expects."
+  "Runs the checker of jepsen.balsa.evidence, after converting the test's list of :faults to the map that the checker
+  expects."
   [test history]
   (evidence/checker (update test :faults zipmap (repeat nil)) history))
 

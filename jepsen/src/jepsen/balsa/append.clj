@@ -23,13 +23,13 @@
   (str/join " " (remove nil? [text element])))
 
 (defn key-after
-  "Returns a random key from the group that is active after n appends. Each group of keys receives a fixed number of
-  elements, and is then replaced by the next."
+  "Returns a random key from the group of keys that is in use after n appends. The workload appends a fixed number of
+  elements to each group, and then moves on to the next group."
   [prefix n]
   (str prefix (+ (* keys-at-once (quot n (* keys-at-once elements-per-key))) (random/below keys-at-once))))
 
 (defn all-keys
-  "Returns all keys that were active during the first n appends."
+  "Returns all keys that were in use during the first n appends."
   [prefix n]
   (map #(str prefix %) (range (* keys-at-once (inc (quot n (* keys-at-once elements-per-key)))))))
 

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.availability
-  "Measures how long the cluster was unavailable. Regular clients can block on a former leader, which would exaggerate
-  outages. Each server therefore has a prober, which writes a dedicated key with a short timeout."
+  "Measures how long the cluster was unavailable. The workload's clients can block on a former leader, so their operations
+  would exaggerate outages. The harness therefore sends separate probes to each server: writes of a dedicated key, with a
+  short timeout."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
@@ -10,7 +11,8 @@
 (def ^:private patience-ms 500)
 
 (def ^:private patient-timeout-ms
-  "The timeout of a :patient? probe, which distinguishes a slow cluster from an unavailable one."
+  "The timeout of a probe that is marked :patient?. It is long, so that such probes can distinguish a slow cluster from an
+  unavailable cluster."
   5000)
 
 (defrecord Prober [server]
@@ -24,8 +26,8 @@
     (assoc op :type :ok)))
 
 (defn- served
-  "Returns a sorted map from the start time of each successful probe to the earliest completion of any probe that started
-  then or later."
+  "Returns a sorted map with an entry for each successful probe. The key is the probe's start time. The value is the earliest
+  time at which a probe succeeded, among the probes that started at or after that start time."
   ^TreeMap [probes]
   (let [served (TreeMap.)]
     (reduce (fn [earliest {:keys [time invoked]}]

@@ -13,8 +13,8 @@
 (def ^:private attempts-max 8)
 
 (defn- transfer!
-  "Transfers money if the source account stays within its overdraft limit. The transaction requires that this account is
-  unchanged since it was read, and is retried on a conflict. Returns :ok, or the reason for the failure."
+  "Transfers money if the source account stays within its overdraft limit. The transaction succeeds only if the source
+  account has not changed since it was read, and is retried on a conflict. Returns :ok, or the reason for the failure."
   [server {:keys [from to amount]}]
   (loop [attempts attempts-max]
     (let [{:keys [found mod-revision]} (kv/get server from)]
@@ -68,7 +68,7 @@
       (seq differing) (assoc :differing-at-one-revision (mapv show (take 2 (first differing)))))))
 
 (defn- generator
-  "Generates transfers, and reads by transaction or by listing."
+  "Generates transfers, and reads of all accounts. Each read uses either a transaction or a listing."
   [_test _ctx]
   (case (int (random/below 4))
     0 {:f :read, :value nil}
@@ -77,8 +77,8 @@
       {:f :transfer, :value {:from from, :to to, :amount (random/between 1 20)}})))
 
 (defn workload
-  "Returns the workload. The final phase reads the accounts by transaction and by listing, each as many times as there are
-  servers."
+  "Returns the workload. For each server in the cluster, the final phase adds two reads of all accounts: a transaction and a
+  listing."
   [{:keys [nodes]}]
   {:client (->BankClient nil)
    :generator generator

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.batch
-  "The batch workload: sends several writes or several reads per request. Each has its own outcome, and is checked as if it
-  had been sent separately."
+  "The batch workload: sends several writes or several reads per request. Each write or read has its own outcome, and is
+  checked as if it had been sent in a separate request."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
@@ -33,7 +33,7 @@
         error (assoc :error error)))))
 
 (defn- generator
-  "Returns a generator of batches with up to batch-max distinct keys."
+  "Returns a generator of batches, each with up to batch-max distinct keys."
   []
   (let [values (atom 0)]
     (fn [_test _ctx]

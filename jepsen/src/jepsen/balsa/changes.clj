@@ -1,7 +1,7 @@
 (ns jepsen.balsa.changes
-  "Checks that watchers receive every change that matches their selectors exactly once, in order, and in complete revisions.
-  The expected changes are the acknowledged writes plus all changes that any watcher received. A watcher reports what it
-  received as steps; see jepsen.balsa.watch/steps."
+  "Checks that watchers receive every change that matches their selectors exactly once and in order, and that the changes of
+  one revision arrive together. The expected changes are the acknowledged writes plus all changes that any watcher received.
+  A watcher reports what it received as steps; see jepsen.balsa.watch/steps."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
@@ -25,7 +25,7 @@
             (when (= 1 deleted) [[revision key nil]]))))
 
 (defn- refused
-  "Returns the [key value] pairs that occur only in rejected writes."
+  "Returns the [key value] pairs that were sent in a rejected write and in no other write."
   [calls]
   (let [{refused true, others false} (group-by #(= :fail (:type %)) calls)]
     (reduce disj (set (mapcat written refused)) (mapcat written others))))
@@ -46,7 +46,8 @@
             selectors)))
 
 (defn- wanted
-  "Restricts the changes of each revision to the keys that match the selectors, and omits revisions without any."
+  "Restricts the changes of each revision to the keys that match the selectors, and omits revisions that have no matching
+  change."
   [selectors changes]
   (for [[revision by-key] changes
         :let [by-key (into {} (filter #(wanted? selectors (key %))) by-key)]
@@ -54,8 +55,9 @@
     [revision by-key]))
 
 (defn- state-wrong
-  "Returns the keys whose version in a watcher's :state step is not the newest one at the step's revision. A key may be
-  missing from the step if it was deleted, or if a delete of it has an unknown outcome."
+  "Checks the keys that a watcher received in a :state step, and returns those whose version is not the newest as of the
+  step's revision. A key may be missing from the step if the key was deleted, or if an attempt to delete it had an unknown
+  outcome."
   [{:keys [by-key maybe-deleted]} selectors revision part]
   (for [[key versions] by-key
         :let [[newest value] (first (rsubseq versions <= revision))
@@ -67,8 +69,9 @@
     [key {:seen-at seen-at, :newest newest}]))
 
 (defn- judge-step
-  "Returns the anomaly in a watcher's step, or nil. `after` is the revision of the watcher's previous step. It is nil if the
-  watcher has just started or restarted; the step's revision must then be at least `known`."
+  "Returns the anomaly in a watcher's step, or nil. `after` is the revision of the watcher's previous step, or nil if the
+  watcher has just started or restarted. If `after` is nil, the step's revision must be at least `known`, the highest
+  revision that any client had seen before the watch operation began."
   [{:keys [by-revision] :as happened} selectors after known [what revision part]]
   (let [missed (when after (wanted selectors (subseq by-revision > after < revision)))
         now (get by-revision revision)
@@ -98,7 +101,8 @@
                     {} steps))))
 
 (defn- known-before
-  "Returns a function from a time to the highest revision that a successful call had returned before that time, or 0."
+  "Returns a function that takes a time, and returns the highest revision reported by any successful call that ended before
+  that time. The function returns 0 if there is no such call."
   [calls]
   (let [by-end (reduce (fn [by-end {:keys [end revision]}]
                          (assoc by-end end (max revision (if-let [[_ newest] (first (rseq by-end))] newest 0))))

@@ -17,15 +17,15 @@
       :else :unknown)))
 
 (defn compose
-  "Combines a map of checkers into one checker, whose result contains each of their results under the same key."
+  "Combines a map of checkers into one checker, whose result contains each checker's result under that checker's key."
   [checkers]
   (fn [test history]
     (let [results (update-vals checkers #(% test history))]
       (assoc results :valid? (merge-valid (map :valid? (vals results)))))))
 
 (defn verdict
-  "Returns a result with the statistics in `figures` and up to two examples of each kind of anomaly. Without anomalies, it
-  is valid if conclusive? is true, and otherwise :unknown."
+  "Builds a checker result from the statistics in `figures` and up to two examples of each kind of anomaly. The result is
+  invalid if there is an anomaly. Otherwise, it is valid if conclusive? is true, and :unknown if not."
   [conclusive? figures anomalies]
   (let [found (into {} (for [[kind examples] anomalies :when (seq examples)] [kind (vec (take 2 examples))]))]
     (merge {:valid? (cond (seq found) false conclusive? true :else :unknown)} figures found)))
@@ -42,16 +42,17 @@
       (seq rare) (assoc :why (str "fewer than " ok-min " :ok operations: " (vec rare))))))
 
 (defn errors
-  "Counts the workload's calls (its requests to the store) by outcome. Also counts all operations with an error, including
-  availability probes, by that error. The result is always valid."
+  "Counts the workload's calls (its requests to the store) by outcome. Also counts how many operations, including
+  availability probes, ended with each kind of error. The result is always valid."
   [_test history]
   {:valid? true
    :calls (merge {:ok 0, :fail 0, :info 0} (frequencies (map :type (history/calls (remove #(= :probe (:f %)) history)))))
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Checks the nemesis operations. The result is invalid if one of them found an anomaly. Otherwise, it is :unknown if a
-  requested kind of fault has no proof that it took effect, a nemesis operation failed, or the run was aborted."
+  "Checks the nemesis operations. The result is invalid if a nemesis operation found an anomaly, such as an incomplete
+  backup. Otherwise, the result is :unknown if a requested kind of fault has no proof that it took effect, a nemesis
+  operation failed, or the run was aborted."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

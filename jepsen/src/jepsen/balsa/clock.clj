@@ -35,7 +35,8 @@
     (spit file (str offset "\n"))))
 
 (defn command
-  "Resets the node's clock offset, and returns the command wrapped so that it runs under libfaketime with that offset file."
+  "Resets the node's clock offset. Returns the command, wrapped so that it runs under libfaketime and reads its clock offset
+  from the node's offset file."
   [test node command]
   (turn! test node right)
   (concat ["env"
@@ -53,8 +54,8 @@
   (run! #(io/delete-file (str "/dev/shm/" % pid) true) ["faketime_shm_" "sem.faketime_sem_"]))
 
 (defn seconds-off
-  "Returns the offset of a server's clock from the harness's in seconds, based on the Date header, or nil without a
-  response."
+  "Returns how many seconds a server's clock is ahead of the harness's clock, according to the Date header of a response.
+  Returns nil if the server does not respond."
   [server]
   (try
     (binding [kv/*timeout-ms* 1000]

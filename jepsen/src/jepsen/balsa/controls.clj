@@ -21,14 +21,14 @@
 (def ^:private test-max-s 100)
 
 (def ^:private search-max-s
-  "The time after which no further run is started to detect a planted bug. Faults are random, and the rarest bugs take about
+  "How long to keep starting new runs in an attempt to detect a planted bug. Faults are random, so the rarest bugs take about
   a minute to appear. The search ends as soon as the bug is detected."
   300)
 
 (def ^:private server-controls
   "Bugs in the server, mostly from io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug, each with the workload and
-  faults that must detect it. Where the server has two safeguards, a control needs two bugs to disable both, and joins their
-  names with a plus sign."
+  faults that must detect it. If two independent safeguards prevent the same anomaly, the control plants one bug in each, and
+  its name consists of both bug names, joined by a plus sign."
   [["a retry is applied again" "idempotency" []]
    ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
    ["the leader counts entries that it is still flushing" "register" [:power-held]]
@@ -38,7 +38,7 @@
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
    ;; If a checkpoint already includes the writes that the lagging follower lacks, this bug halts the other servers instead
-   ;; of losing data, and the run is wasted. The short time limit allows more runs.
+   ;; of losing data, which does not count as a detection. The short time limit leaves time for more attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -108,7 +108,8 @@
           (str/split bug #" \+ ")))
 
 (defn- patch!
-  "Writes a patched copy of a source file to the directory, keeping earlier patches of that file. Returns the copy's path."
+  "Applies a patch to the copy of a source file in the directory, and returns the copy's path. Creates the copy unless an
+  earlier patch has already done so."
   [directory [file snippet replacement]]
   (let [target (io/file directory file)
         source (slurp (first (filter File/.exists (cons target (map #(io/file % file) sources)))))
@@ -141,8 +142,9 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Returns whether the results show the control's bug: its :found-by checker (by default :workload) must have failed. If the
-  control lists :anomalies, that checker must also have reported one of them."
+  "Returns whether a run's results show that the control's bug was detected. The checker named by the control's :found-by (by
+  default :workload) must have returned an invalid result. If the control lists :anomalies, that checker must also have
+  reported at least one of those anomalies."
   [{:keys [anomalies found-by] :or {found-by :workload}} results]
   (let [result (found-by results)]
     (and (false? (:valid? result))
@@ -179,8 +181,8 @@
     (not obstacle)))
 
 (defn run-all!
-  "Runs each control whose name contains one of the --only strings. Returns true if at least one ran and every bug was
-  detected."
+  "Runs each control whose name contains one of the --only strings. Returns true if at least one control ran, and every
+  control that ran detected its bug."
   [{:keys [only] :as opts}]
   (let [chosen (filter (fn [[bug]] (some #(str/includes? bug %) only)) controls)
         found (mapv #(find! opts %) (filter #(runs-here? opts %) chosen))]

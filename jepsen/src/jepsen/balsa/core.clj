@@ -46,7 +46,7 @@
 
 (defn- invoke!
   "Performs an operation, and records its invocation and completion. Returns the process ID for the next operation: as in
-  Jepsen, an ID is retired after an unknown outcome."
+  Jepsen, the thread switches to a new ID after an unknown outcome."
   [{:keys [history threads] :as test} client process op]
   (let [op (history/record! history (assoc op :type :invoke :process process))
         done (history/record! history (client/complete! client test op))]
@@ -57,7 +57,7 @@
       process)))
 
 (defn- work!
-  "Runs one thread's operations from the generator, at its share of the rate, until the run ends."
+  "Runs operations from the generator on one thread until the run ends, pacing them to the thread's share of :rate."
   [{:keys [generator concurrency rate seed] :as test} client thread running?]
   (random/with-seed (+ seed thread)
     (let [pause-max-ms (/ (* 2000 concurrency) rate)]
@@ -77,8 +77,8 @@
         (recur (invoke! test client process {:f :probe, :value n}) (inc n))))))
 
 (defn- probe-steadily!
-  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate, without waiting for responses. Clients that
-  wait send fewer requests to a slow server, which would hide that it cannot sustain a steady load."
+  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate, without waiting for responses. A client
+  that waited would send fewer requests to a slow server, and thus hide the server's inability to sustain a steady load."
   [{:keys [faults nodes threads] :as test} running?]
   (let [clients (mapv #(client/open! (availability/->Prober nil) test %) nodes)
         interval-ms (if (some flushes/faults (keys faults)) 40 500)]
@@ -91,7 +91,7 @@
         (run! deref pending)))))
 
 (defn- finish!
-  "Runs one thread's share of the final operations. All faults have ended, so these use a long timeout."
+  "Runs one thread's share of the final operations. All faults have ended, so these operations use a long timeout."
   [{:keys [concurrency] :as test} ops client thread process]
   (binding [kv/*timeout-ms* patience-at-the-end-ms]
     (reduce #(invoke! test client %1 (assoc %2 :final? true)) process (take-nth concurrency (drop thread (force ops))))))
@@ -107,9 +107,9 @@
                            test history))))
 
 (defn- running
-  "Returns a function that reports whether the run continues. A run lasts for its :time-limit, and for up to :more-time
-  longer while it is inconclusive, as on a busy machine. A run ends early if the test has an :over? function and (over?
-  history) is true."
+  "Returns a function that reports whether the run should continue. A run lasts for its :time-limit. If it is still
+  inconclusive then, which can happen on a busy machine, it is extended by up to :more-time. A run ends early if the test has
+  an :over? function that returns true for the history."
   [{:keys [time-limit more-time history over?] :or {more-time evidence/more-time-max-s, over? (constantly false)} :as test}]
   (let [start (System/currentTimeMillis)
         passed? #(< (+ start (* 1000 %)) (System/currentTimeMillis))
@@ -151,9 +151,9 @@
     processes))
 
 (defn- run-all!
-  "Runs all phases of the test. Returns the message of the ex-info that aborted the test, or nil. The final operations come
-  from :final-generator, or from several :final-phases, each of which starts when all threads have finished the previous
-  one."
+  "Runs all phases of the test. Returns nil, or the exception's message if an ex-info aborted the test. The final operations
+  come from :final-generator, or from a sequence of :final-phases. Each of those phases starts when all threads have finished
+  the previous phase."
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)
@@ -202,7 +202,7 @@
     (pprint/pprint value out)))
 
 (defn run-test!
-  "Runs the test in its :dir, which receives history.edn, results.edn and the servers' logs. Returns the results."
+  "Runs the test and returns its results. Writes history.edn, results.edn and the servers' logs to the test's :dir."
   [{:keys [dir net nodes faults] :as test}]
   (io/make-parents (io/file dir "history.edn"))
   (reset! kv/authorization (some->> (:operator-token test) (str "Bearer ")))

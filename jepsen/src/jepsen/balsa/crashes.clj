@@ -1,6 +1,6 @@
 (ns jepsen.balsa.crashes
-  "Fails a run in which a server exited without an injected fault, or logged an error or a stack trace. Balsa halts on a
-  broken invariant, and clients cannot distinguish that from a kill."
+  "Fails a run in which a server exited without an injected fault, or logged an error or a stack trace. This needs a separate
+  check, because a server halts if an invariant is violated, and to clients such a halt looks like an injected kill."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.testkit FailureMonitor)))
 
@@ -21,7 +21,8 @@
   (swap! (:monitors db) assoc node (FailureMonitor. server)))
 
 (defn expect-corruption!
-  "From now on, allows only this set of nodes to report corrupt stores."
+  "Sets which nodes are expected to report a corrupt store from now on. Such a report from any other node counts as a
+  failure."
   [{:keys [db] :as test} nodes]
   (record! test)
   (reset! (:corrupt db) nodes))
@@ -42,14 +43,14 @@
     [node value]))
 
 (defn verdict
-  "Returns a valid result if there are no failures. Otherwise, returns an invalid result with their number and the first
-  few."
+  "Returns a valid result if there are no failures. Otherwise, returns an invalid result with the number of failures and the
+  first few examples."
   [found]
   (if (seq found)
     {:valid? false, :count (count found), :failures (vec (take examples-max found))}
     {:valid? true}))
 
 (defn checker
-  "Returns invalid if any server has crashed or logged an error."
+  "Returns an invalid result if any server has crashed or logged an error."
   [_test history]
   (verdict (failures history)))

@@ -1,5 +1,6 @@
 (ns jepsen.balsa.cycles
-  "Finds cycles in a dependency graph of operations. Edges are [before kind after], with the kinds of Adya and Elle:
+  "Finds cycles in a dependency graph of operations. Edges are [before kind after], where the kinds are those used by Adya
+  and Elle:
 
     :ww        the second operation wrote a later version than the first
     :wr        the second operation read what the first wrote
@@ -19,13 +20,15 @@
                     [(str circle "-realtime") edge (conj others :realtime)]))))
 
 (def ^:private tries-max
-  "The maximum number of starting edges in a search for a cycle. If there are more, the search may miss the shortest cycle."
+  "The maximum number of edges to try as the first edge of a cycle. If there are more candidates, the search may miss the
+  shortest cycle."
   1000)
 
 (defn- clock-edges
-  "Returns edges that encode real-time order, in a number that is linear in the number of operations. Each completion is a
-  :moment node with an edge to the next one. An operation has an edge to its own completion, and one from the last completion
-  before its invocation. An operation with an unknown outcome counts as never completed."
+  "Returns edges that encode the real-time order of the operations. To keep the number of edges linear in the number of
+  operations, each completion is represented by a :moment node, which has an edge to the next :moment. Each operation has an
+  edge to the :moment of its own completion, and an edge from the last :moment before its invocation. An operation with an
+  unknown outcome counts as never completed."
   [ops]
   (let [ended (sort (map :index (remove #(= :info (:type %)) ops)))
         moments (into (sorted-set) ended)]
@@ -107,7 +110,8 @@
 
 (defn find-cycle
   "Returns the most severe cycle, or nil. Each given edge is [operation kind operation]. In the result, :anomaly is the name
-  of the anomaly, and :cycle lists the operations. Each operation has the kind of its outgoing edge as :then."
+  of the anomaly, and :cycle lists the operations. In that list, each operation's :then is the kind of the edge that leads to
+  the next operation."
   [ops edges]
   (let [by-index (into {} (map (juxt :index identity)) ops)
         edges (in-circles (concat (clock-edges ops)

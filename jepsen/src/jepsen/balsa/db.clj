@@ -24,7 +24,7 @@
   "Returns the state of a cluster on this network. :room is a semaphore that allows two faults at a time. The atoms include:
     :processes  a map from each node to its server process
     :down       the set of nodes that were stopped on purpose
-    :away       a map from a reason, such as :wiped, to a vector that starts with the node that must stay down, if any
+    :away       a map from a reason, such as :wiped, to [node ...] for a node that must stay down, or to [] during a repair
     :corrupt    the set of nodes that may report a corrupt store
     :counted    a map with the most recent readings of the nemesis's traffic counters
     :confirmed  the set of faults that are known to have taken effect"
@@ -60,7 +60,8 @@
     (net/url (get-in test [:db :net]) node)))
 
 (defn client-url
-  "Returns the node's URL for the Java client. With the :lost-responses fault, this is the URL of the relay in front of it."
+  "Returns the URL at which the Java client reaches the node. With the :lost-responses fault, this is the URL of a relay that
+  forwards to the node and drops some responses."
   [{:keys [relays] :as test} node]
   (get-in relays [node :url] (url test node)))
 
@@ -78,7 +79,7 @@
     (net/command (get-in test [:db :net]) node command)))
 
 (defn probe-server
-  "Returns the `server` argument of jepsen.balsa.kv with which the harness itself reads and writes at a node."
+  "Returns the `server` argument to pass to jepsen.balsa.kv for the harness's own reads and writes at a node."
   [test node]
   ((:probe-server test identity) (url test node)))
 
@@ -96,7 +97,7 @@
     (catch IOException _ nil)))
 
 (defn leader-status
-  "Returns the status and :node of the server that claims to lead in the latest term, or nil."
+  "Returns the status and :node of the server with the highest term among those that claim to be the leader, or nil."
   [test]
   (->> (:nodes test)
        (pmap (fn [node] (assoc (status test node) :node node)))
@@ -122,7 +123,7 @@
   (last (remove #(str/starts-with? % "\t") (str/split-lines (slurp (io/file dir (str node ".log")))))))
 
 (defn await!
-  "Polls (f) until it returns a truthy value, and returns that. Throws on timeout, or if a server has exited unexpectedly."
+  "Polls (f) until it returns a truthy value, and returns it. Throws on timeout, or if a server has exited unexpectedly."
   [test what f]
   (let [end (+ (System/currentTimeMillis) patience-ms)]
     (loop []
@@ -161,7 +162,7 @@
                (catch ExceptionInfo _ nil)))))
 
 (defn- ask!
-  "Sends the request to each running node until one succeeds. Returns that response's body, or nil."
+  "Sends the request to the running nodes in turn. Returns the body of the first successful response, or nil."
   [test method path body]
   (some (fn [node]
           (try
@@ -178,7 +179,7 @@
     (:members (:body (kv/answer-or-error #(kv/exchange! "GET" (str (url test node) "/v1/cluster") {}))))))
 
 (defn remove-member!
-  "Requests the node's removal. Returns nil if no server confirms the request, which may still take effect."
+  "Requests the node's removal. Returns nil if no server confirms the request; the removal may still take effect."
   [test node]
   (ask! test "DELETE" (str "/v1/cluster/members/" node) nil))
 
@@ -209,13 +210,13 @@
     (clock/clean-up! (.pid (process test node)))))
 
 (defn delete!
-  "Deletes a directory recursively, if it exists: a server may exit before creating it."
+  "Deletes a directory recursively. The directory may be missing, because a server can exit before creating it."
   [^File directory]
   (when (.exists directory)
     (run! io/delete-file (reverse (file-seq directory)))))
 
 (defn sync!
-  "Makes the harness's own changes to a node's files survive a power cut."
+  "Flushes the file system of the node's disk, so that the harness's own changes to it survive a simulated power cut."
   [{:keys [disks]} node]
   (when disks
     (shell/sh "sync" "-f" (.getParent (disk/data (disks node))))))
@@ -229,7 +230,7 @@
     (start! test node)))
 
 (defn terminate!
-  "Resumes the process, because a paused one cannot handle SIGTERM, and then terminates it. Returns the exit code."
+  "Sends SIGTERM, and returns the exit code. Resumes the process first, because a paused process cannot handle SIGTERM."
   [test node]
   (swap! (get-in test [:db :down]) conj node)
   (signals/resume! (process test node))

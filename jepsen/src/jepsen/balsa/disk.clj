@@ -10,12 +10,13 @@
   #{:power :power-held})
 
 (defn close!
-  "Unmounts and detaches the disks. Only their files remain."
+  "Unmounts and detaches the disks. Their backing files are not deleted."
   [disks]
   (run! LoopDisk/.close (vals disks)))
 
 (defn open
-  "Creates and mounts a disk for each node below the directory, and returns them by node. If one fails, closes the others."
+  "Creates and mounts a disk for each node below the directory, and returns a map from node to disk. If a disk cannot be
+  created, closes the disks created so far, and throws."
   [^File directory nodes]
   (.mkdirs directory)
   (reduce (fn [disks node]
@@ -40,8 +41,8 @@
     (catch IOException _ true)))
 
 (defn cut-power!
-  "Cuts the power of these disks simultaneously. The caller must then kill their servers. Returns the nodes whose disks are
-  confirmed to have failed."
+  "Cuts the power to these disks simultaneously. The caller must then kill the servers that use them. Returns the nodes whose
+  disks are confirmed to have failed."
   [disks]
   (LoopDisk/cutPower (vec (vals disks)))
   (mapv key (filter (comp dark? val) disks)))

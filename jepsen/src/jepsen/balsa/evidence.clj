@@ -1,7 +1,7 @@
 (ns jepsen.balsa.evidence
   "Decides whether a history has enough evidence to be called valid: each kind of fault must have taken effect, the leader
-  must have changed if the faults can depose one, and clients must have been served afterwards. Further records never make a
-  conclusive history inconclusive, so a run can stop as soon as it is conclusive."
+  must have changed if the faults can depose a leader, and clients must have been served afterwards. Further records never
+  make a conclusive history inconclusive, so a run can stop as soon as it is conclusive."
   (:require [jepsen.balsa.history :as history]))
 
 (def more-time-max-s
@@ -29,7 +29,8 @@
          (filter #(< start (:index %))))))
 
 (defn- lacking-service
-  "Returns why the successful operations after this history index are insufficient evidence, or nil."
+  "Checks that clients were served after this history index: enough operations must have succeeded since, including every
+  kind of operation that succeeded earlier. Returns a message that describes the shortfall, or nil."
   [successes index]
   (let [before (filter #(< (:index %) index) successes)
         after (filter #(< index (:index (:invoked %))) successes)
@@ -41,7 +42,7 @@
 (defn checker
   "Counts successful operations, confirmed faults and leader changes, and returns :unknown if they are insufficient evidence.
   Enough operations must succeed after every kind of fault has taken effect and, if a leader change is expected, after the
-  first one. Operations marked :final? do not count towards that requirement."
+  first leader change. Operations marked :final? do not count towards that requirement."
   [test history]
   (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
         faults (filter (comp seq :proof) (history/nemesis-ops history))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.expiry
-  "The lease expiry workload. Each key has a TTL and belongs to one client, which renews its lease and reads the key for a
-  while, and then stops. No key may expire earlier than one TTL after its last acknowledged renewal was sent, less a
-  tolerance for clock drift. Every key must expire eventually."
+  "The lease expiry workload. A client writes a key with a TTL, keeps renewing the key's lease and reading the key for a
+  while, and then stops. Each key must survive for one TTL after its last acknowledged renewal was sent, minus a tolerance
+  for clock drift. Every key must expire eventually."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -21,15 +21,16 @@
   1/10)
 
 (defn- native-leases
-  "Functions that write a key with a new lease and renew a lease. A test can provide :leases for another API."
+  "Returns the lease functions for Balsa's native API: :put! writes a key with a new lease, and :keep-alive! renews a lease.
+  A test of another API provides its own version of this function as :leases."
   [test node]
   (let [url (db/url test node)]
     {:put! (fn [key value ttl-ms] (:lease (kv/request! url "PUT" (str "/v1/kv/" key "?ttl=" ttl-ms "ms") {:body value})))
      :keep-alive! (fn [lease] (kv/request! url "POST" (str "/v1/leases/" lease "/keepalive") {}))}))
 
 (defn- renew!
-  "Tries to renew the lease, and reads the key. Returns :kept, the time at which the last acknowledged write or renewal was
-  sent, and :gone, the time at which the read found the key missing, or nil."
+  "Tries to renew the lease, and then reads the key. In the result, :kept is the time at which the last acknowledged write or
+  renewal was sent. :gone is the time of the read if it found the key missing, and otherwise nil."
   [server {:keys [keep-alive!]} key lease kept]
   (let [sent (history/now)
         renewed (client/with-errors {} (keep-alive! lease) {:type :ok})

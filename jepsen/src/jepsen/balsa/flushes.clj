@@ -18,12 +18,12 @@
   (or flush-delay flush-stalls (some #(or (faults %) (= :power-held %)) fault-names)))
 
 (def ^:private stall
-  "The duration of a flush stall: long enough for the followers to get ahead of the leader's disk, but too short for the
-  leader to become unresponsive."
+  "The duration of a flush stall: long enough for the followers to get ahead of the leader's disk, but not so long that the
+  leader appears unresponsive."
   (Duration/ofMillis 200))
 
 (defn unavailable
-  "Returns why this machine cannot delay flushes, or nil."
+  "Returns why flushes cannot be delayed on this machine, or nil if they can."
   []
   (.orElse (SlowDisk/unavailable) nil))
 
@@ -33,7 +33,8 @@
   (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
 
 (defn reset-delay!
-  "Resets a node's flush delay and stalls to the values of --flush-delay and --flush-stalls, or to none."
+  "Resets a node's flush delay and stalls to the values of --flush-delay and --flush-stalls, or to zero for an option that is
+  not set."
   [{:keys [flush-delay flush-stalls] :as test} node]
   (.delay (disk test node) (Duration/ofMillis (or flush-delay 0)) stall (int (or flush-stalls 0))))
 
@@ -62,7 +63,7 @@
     (swap! (get-in test [:db :impaired-disks]) dissoc node)))
 
 (defn- waiting-threads
-  "Returns the threads of a process that are blocked in seccomp, through which SlowDisk intercepts their flushes."
+  "Returns the threads of a process that are blocked in seccomp, the mechanism that SlowDisk uses to intercept flushes."
   [pid]
   (set (filter #(try
                   (str/includes? (Files/readString (.toPath (io/file % "wchan"))) "seccomp")
@@ -70,7 +71,7 @@
                (.listFiles (io/file "/proc" (str pid) "task")))))
 
 (defn blocked?
-  "Returns whether a thread of the process is waiting in a flush both now and 50 ms later."
+  "Returns whether the same thread of the process is blocked in a flush in two samples that are taken 50 ms apart."
   [pid]
   (let [before (waiting-threads pid)]
     (Thread/sleep 50)

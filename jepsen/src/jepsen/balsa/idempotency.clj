@@ -76,7 +76,7 @@
           {:f :write, :value [k (swap! values inc)]})))))
 
 (defn workload
-  "Returns the workload. A write that is applied twice is detected by the version of its key."
+  "Returns the workload. If a write is applied twice, the checker detects the extra increment of the key's version."
   [_opts]
   {:client (->IdempotencyClient nil)
    :generator (generator)

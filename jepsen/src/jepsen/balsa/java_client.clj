@@ -1,6 +1,6 @@
 (ns jepsen.balsa.java-client
-  "Runs a workload of tests/key-workloads through the Java client with its defaults. The threads either share a few clients,
-  which batch their calls, or have one client each."
+  "Runs a workload of tests/key-workloads through the Java client with its defaults. Either the threads share a few clients,
+  so that concurrent calls are batched, or each thread has its own client."
   (:require [jepsen.balsa.app.base :as base]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -18,8 +18,8 @@
 (def ^:private batches-min 10)
 
 (defn- deadline
-  "Returns the options for a client call: a deadline of kv/*timeout-ms* if that exceeds the client's default, otherwise
-  none."
+  "Returns the options for a client call. They set the deadline to kv/*timeout-ms* if that is longer than the client's
+  default deadline, and are otherwise empty."
   ^"[Lio.balsa.client.CallOption;" []
   (if (< default-deadline-ms kv/*timeout-ms*)
     (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*)))
@@ -31,7 +31,8 @@
   {:key (.text (.key found)), :value (.valueText found), :modRevision (.modRevision found)})
 
 (defn- read!
-  "Returns the result of a :get call. The client reports the key's revision, but not the store's."
+  "Performs a :get call, and returns its result. The Java client reports the key's mod revision, but not the store's current
+  revision, so the result is marked :key-revision?."
   [^BalsaClient balsa {:keys [^String key]}]
   (if-let [^KeyValue found (.orElse (.get balsa key (deadline)) nil)]
     {:found (.valueText found), :version (.version found), :create-revision (.createRevision found)
@@ -39,7 +40,7 @@
     {:found nil, :revision 0, :key-revision? true}))
 
 (defn- write!
-  "Returns the result of a :put call."
+  "Performs a :put call, and returns its result."
   [^BalsaClient balsa {:keys [^String key ^String value if-match if-none-match]}]
   (try
     (let [put (cond
@@ -52,19 +53,19 @@
       {:conflict true, :mod-revision (.modRevision conflict), :revision (.modRevision conflict), :key-revision? true})))
 
 (defn- append!
-  "Returns the result of an :append call."
+  "Performs an :append call, and returns its result."
   [^BalsaClient balsa {:keys [^String prefix ^String value]}]
   (let [appended (.append balsa prefix value (deadline))]
     {:key (.text (.key appended)), :revision (.revision appended)}))
 
 (defn- list!
-  "Returns the result of a :page call, which has no revision."
+  "Performs a :page call, and returns its result. Unlike a result from the HTTP API, it has no :revision."
   [^BalsaClient balsa {:keys [^String prefix limit after]}]
   (let [page (.listPage balsa (-> (ListQuery/prefix prefix) (.withPageSize (int limit)) (.from after)) (deadline))]
     {:items (mapv item (.items page)), :cursor (.cursor page)}))
 
 (defn- operations
-  "Converts a branch of a transaction from the form of the HTTP API."
+  "Converts a transaction's :then or :else branch from the form of the HTTP API to an array of TxnOperations."
   ^"[Lio.balsa.client.TxnOperation;" [branch]
   (into-array TxnOperation (for [[kind {:keys [^String key ^String value by]}] (map first branch)]
                              (case kind
@@ -74,7 +75,8 @@
                                :incr (Txn/increment key (long by))))))
 
 (defn- commit!
-  "Returns the result of a :txn call. In its :results, each get has the item that it found, and other operations have nil."
+  "Performs a :txn call, and returns its result. :results has one entry per operation: the item that was found for a get, and
+  nil for any other operation."
   [^BalsaClient balsa {:keys [then else], conditions :if}]
   (let [txn (-> (Txn/when (into-array TxnCondition (for [{:keys [^String key modRevision]} conditions]
                                                      (Txn/modRevision key (long modRevision)))))
@@ -93,7 +95,8 @@
     (base/outcome #(assoc (make! balsa call) :type :ok))))
 
 (defn- connect
-  "Returns a new client as :balsa, and with --via proxy its :balancer."
+  "Creates a Java client. Returns a map with the client as :balsa and, with --via proxy, the client's load balancer as
+  :balancer."
   [{:keys [nginx-url nodes via] :as test}]
   (let [urls (map #(db/client-url test %) nodes)
         balancer (when (= "proxy" via) (balancer/open urls))]
@@ -102,7 +105,8 @@
                            :without-sessions (:without-sessions test)})}))
 
 (defn- join!
-  "Assigns the thread to a pooled client with fewer than `sharing` threads, or else to a new one. Returns that client."
+  "Assigns the calling thread to a client in the pool that has fewer than `sharing` threads, and returns that client. Creates
+  a new client if there is no such client."
   [pool sharing test]
   (locking pool
     (let [shared (or (some #(when (< 0 @(:threads %) sharing) %) @pool)
@@ -136,8 +140,9 @@
         (some-> (:balancer shared) balancer/close!)))))
 
 (defn check-batches
-  "Counts the batches that the servers reported, and returns :unknown if batches were expected but too few were served. They
-  are expected if enough threads share a client and the workload makes gets or puts, the only calls that the client batches."
+  "Counts the batches that the servers reported, and returns :unknown if batches were expected but too few were served.
+  Batches are expected if enough threads share a client and the workload makes gets or puts, the only calls that the client
+  batches."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
         batches (reduce + (map (comp :value peek) (vals by-process)))

@@ -5,7 +5,8 @@
   (:import (java.io File)))
 
 (def serial-collector
-  "Selects the serial collector even if JAVA_TOOL_OPTIONS selects another: the JVM refuses to start with two."
+  "JVM flags that select the serial garbage collector. They also disable the other collectors, because JAVA_TOOL_OPTIONS may
+  select one of those, and the JVM does not start if two collectors are selected."
   ["-XX:-UseG1GC" "-XX:-UseParallelGC" "-XX:-UseShenandoahGC" "-XX:-UseZGC" "-XX:+UseSerialGC"])
 
 (def ^:private flags

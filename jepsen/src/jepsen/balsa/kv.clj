@@ -8,7 +8,8 @@
   effect, and :info if the outcome is unknown. jepsen.balsa.linearizable checks calls regardless of how the workload used
   them.
 
-  A server is a base URL or, for another API, a function that makes a call and returns its result."
+  The `server` argument of the functions below is a base URL. To use another API, pass a function instead, which takes a
+  call, performs it and returns its result."
   (:refer-clojure :exclude [get])
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
@@ -37,7 +38,8 @@
       .build))
 
 (def real-addresses
-  "Maps each unreachable host:port that a server advertises to its real one, so that the harness can follow redirects."
+  "Maps each unreachable host:port that a server advertises to the server's real address, so that the harness can follow
+  redirects."
   (atom {}))
 
 (def authorization
@@ -108,8 +110,8 @@
       (= :get f) (assoc :consistency (header "Raft-Consistency")))))
 
 (defn answer-or-error
-  "Calls `ask` and returns its result. On an I/O error, returns a map with the :error, whose :type is :fail if no connection
-  was established, and otherwise :info."
+  "Calls `ask` and returns its result. On an I/O error, returns a map with an :error and a :type instead. The :type is :fail
+  if no connection was established, and otherwise :info."
   [ask]
   (try
     (ask)
@@ -127,7 +129,7 @@
     done))
 
 (defn- call!
-  "Makes the call and returns it with its result. Unless that is :ok, throws an ex-info with :type and :error."
+  "Makes the call and returns it with its result. Throws an ex-info with :type and :error if the result is not :ok."
   [server call request]
   (let [start (history/now)
         done (remember! call start (answer-or-error #(if (fn? server) (server call) (understand call (request)))))]
@@ -215,8 +217,8 @@
          #(exchange! "POST" (str server "/v1/txn?timeout=" *timeout-ms* "ms") {:body (json/write-str txn)})))
 
 (defn page
-  "Reads one page of the keys with the prefix, as :items, at a single revision. If the result has a :cursor, pass it to get
-  the next page."
+  "Reads one page of the keys that have the prefix, at a single revision, and returns them as :items. If the result has a
+  :cursor, pass that cursor to get the next page."
   ([server prefix limit] (page server prefix limit nil))
   ([server prefix limit cursor]
    (call! server {:f :page, :prefix prefix, :limit limit, :after cursor}

@@ -15,8 +15,8 @@
            (java.nio.file.attribute PosixFilePermissions)))
 
 (def frequent-compaction
-  "The arguments with which a server compacts its log at almost every checkpoint, so that a follower often needs a snapshot
-  after even a short outage."
+  "Arguments that make a server compact its log at almost every checkpoint, so that a follower often needs a snapshot after
+  even a short outage."
   ["--compact-entries" "60" "--compact-tail" "10"])
 
 (defn data-dir
@@ -29,7 +29,8 @@
 (defn- advertisement!
   "Returns the --advertise-http arguments for the server at this address, or nil if it needs none. Behind a proxy or nginx,
   the server advertises an unused port, so that clients cannot bypass the proxy. Otherwise, with the :lost-responses fault,
-  it advertises the relay that drops its responses. Also records the real address in kv/real-addresses."
+  the server advertises the address of the relay that drops some of its responses. Also records the real address in
+  kv/real-addresses."
   [{:keys [relays via]} node address]
   (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]
     (swap! kv/real-addresses assoc (subs url (count "http://")) address)
@@ -79,7 +80,7 @@
     (net/dialled net node node)))
 
 (defn initial
-  "Returns a node's server process as an initial member of the cluster."
+  "Returns the server process, not yet started, for a node that is an initial member of the cluster."
   [{:keys [nodes] :as test} net node]
   (server test net node ["--peers" (str/join "," (map #(str % "=" (net/dialled net node %)) nodes))
                          "--advertise-raft" (own-address test net node)]))

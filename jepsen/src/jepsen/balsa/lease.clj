@@ -14,7 +14,7 @@
      :served-as served}))
 
 (defn workload
-  "Returns the register workload with lease reads, on servers with --read-leases."
+  "Returns the register workload, configured to request lease reads and to start the servers with --read-leases."
   [opts]
   (-> (register/workload opts)
       (assoc :consistency "lease", :server-args ["--read-leases"], :enough check-leases)

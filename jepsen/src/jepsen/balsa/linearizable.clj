@@ -26,7 +26,7 @@
     :else Precondition/NONE))
 
 (defn- invoke!
-  "Adds the call's invocation to the checker's history, and returns its ID there."
+  "Adds the call's invocation to the checker's history, and returns the ID that the checker assigns to the call."
   [^History judged {:keys [f key value] :as call}]
   (let [key (Key/of ^String key)]
     (case f
@@ -99,13 +99,14 @@
       {:valid? :unknown, :calls (count calls), :why (str "the search gave up: " verdict)})))
 
 (def ^:private detours-max
-  "For an incomplete history, the search may visit this many states per key, plus one for each call in the history. Only
-  violations that are cheap to find are therefore reported early."
+  "Limits the search while a run is still in progress. For each key, the search may visit this many states, plus one state
+  for each call in the history. A run therefore ends early only for violations that are cheap to find."
   5000)
 
 (defn counter-example
-  "For calls that are not linearizable, returns a few contradictory responses as :answers. :other-writes counts the other
-  writes to the same keys up to then, which may or may not have taken effect. Returns nil if no small example is found. See
+  "Takes calls that are not linearizable, and returns a small counterexample, or nil if none is found. In the result,
+  :answers lists a few calls whose responses contradict each other. :other-writes is the number of other writes to the same
+  keys, up to the time of those responses, which may or may not have taken effect. See
   io.balsa.linearizability.CounterExample."
   [calls]
   (let [calls (judged calls)
@@ -116,8 +117,8 @@
          :other-writes (.otherWrites found)}))))
 
 (defn- until
-  "Returns the calls as they were known at the given time: writes in flight become :info, and reads in flight and later calls
-  are omitted."
+  "Returns the calls as they were known at the given time. Writes that were still in flight become :info. Reads that were
+  still in flight are omitted, as are calls that started later."
   [time calls]
   (keep #(cond
            (< time (:start %)) nil
@@ -127,8 +128,8 @@
         calls))
 
 (defn wrong-already?
-  "Returns true if a limited search finds that the calls up to this time violate linearizability, whatever responses follow.
-  Every call that began by that time must have ended."
+  "Returns true if a limited search finds that the calls up to the given time already violate linearizability, regardless of
+  any later responses. `calls` must include the completion of every call that began by that time."
   [calls time]
   (let [calls (vec (until time (judged calls)))]
     (instance? LinearizabilityChecker$Verdict$Violation (verdict calls (+ (count calls) detours-max)))))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.lists
   "Checks transactions that append unique elements to lists, as Elle does. Reads reveal the order of the elements, and thus
-  dependencies between operations. If those form a cycle, no serial order explains the history.
+  dependencies between operations. If the dependencies form a cycle, no serial order explains the history.
 
   The value of a :txn operation is a sequence of steps, [:append k element] and [:r k list]. An :append or :read operation
   is a single step, with the value [k element] or [k list]."
@@ -18,8 +18,9 @@
       [[({:read :r} f f) k v]])))
 
 (defn- consistent?
-  "Returns whether a transaction's reads agree with its own earlier steps. An earlier read determines the whole list, and
-  earlier appends alone determine its suffix."
+  "Returns whether a transaction's reads agree with its own earlier steps. If the transaction has already read the list, a
+  read must return that list followed by the elements appended since. If the transaction has only appended to the list, a
+  read must end with the appended elements."
   [op]
   (reduce (fn [known [f k v]]
             (let [{:keys [whole? elements]} (known k)]
@@ -39,7 +40,8 @@
           {} reads))
 
 (defn- last-of-others
-  "Returns the last element of a read that another transaction appended, as [k element], or nil."
+  "Finds the last element in a read's list that was appended by a transaction other than the reader. Returns [k element], or
+  nil."
   [writers [k list reader]]
   (last (for [element list :when (not (identical? reader (writers [k element])))] [k element])))
 
@@ -50,8 +52,9 @@
     (not= element (last (for [[f key v] (steps (writers added)) :when (= [:append k] [f key])] v)))))
 
 (defn- edges
-  "Returns the dependency edges for jepsen.balsa.cycles. An element that was never read is ordered after all that were,
-  provided that its transaction was acknowledged or another of its elements was read."
+  "Returns the dependency edges for jepsen.balsa.cycles. An element that no read returned is ordered after all elements of
+  its list that were read, provided that the element's transaction is known to have taken effect. This is known if the
+  transaction was acknowledged, or if a read returned another element that it appended."
   [lists reads writers]
   (let [seen (set (for [[k list] lists, element list] [k element]))
         seen-in-part (into #{} (map (comp :index writers)) seen)
@@ -72,8 +75,8 @@
        [reader :rw after]))))
 
 (defn- orders-unclear
-  "Returns the anomalies that prevent a single order of elements: incompatible reads, duplicates, and elements that were
-  never appended. The map is empty if there are none."
+  "Returns the anomalies that make it impossible to determine the order of a list's elements: incompatible reads, duplicates,
+  and elements that were never appended. The map is empty if there are none."
   [lists reads writers]
   (let [wrong {:incompatible-order (remove (fn [[k list]] (= list (subvec (lists k) 0 (count list)))) reads)
                :duplicated (for [[k list] reads :when (and (seq list) (not (apply distinct? list)))] [k list])
@@ -82,9 +85,9 @@
                [what (vec (take shown-max (distinct (map #(vec (take 2 %)) found))))]))))
 
 (defn- anomalies
-  "Returns a map of the anomalies by name. It covers the results of orders-unclear, :G1a (aborted read), :G1b (intermediate
-  read) and :internal (a read contradicts its own transaction). If there are none of these, returns the most severe cycle, or
-  nil."
+  "Returns a map of the anomalies by name. The map covers the anomalies from orders-unclear, :G1a (aborted read), :G1b
+  (intermediate read) and :internal (a read contradicts its own transaction). If there are none of these, returns the most
+  severe cycle, or nil."
   [ops reads writers]
   (let [lists (longest reads)
         unclear (orders-unclear lists reads writers)

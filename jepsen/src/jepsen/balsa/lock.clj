@@ -2,8 +2,8 @@
   "The lock and election workloads. Clients acquire a lock, hold it briefly, and write with its fencing token. One holder in
   five pauses for longer than its lease, and then still writes. No write may succeed after a write by a later holder.
 
-  Election candidates differ in two ways: they keep a queue entry alive instead of waiting in one long request, and they
-  publish their identity."
+  The election workload differs from the lock workload in two ways: its candidates keep a queue entry alive instead of
+  waiting in one long request, and they publish their identity."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -33,7 +33,7 @@
 
 (defn- stand!
   "Joins the lock's queue, and renews the entry until the lock is granted. Returns the fencing token. Throws if the lock is
-  still held by another client after waits-max waits."
+  still held by another client after waits-max polls of 500 ms each."
   [server lock me]
   (let [{:keys [fence lease]} (kv/request! server "POST" (path lock "&queue") {:body {:ttl (str ttl-ms "ms"), :value me}})]
     (loop [waits waits-max]
@@ -101,14 +101,14 @@
   (filter (fn [[a b]] (wrong? a b)) (partition 2 1 coll)))
 
 (defn- believed-until
-  "Returns the time until which a holder may assume that it holds the lock: two thirds of the TTL after it requested the
-  lock, or the start of its release if that is earlier."
+  "Returns the time until which a holder may assume that it holds the lock. This is two thirds of the TTL after the holder
+  requested the lock, or the time at which it started to release the lock, whichever is earlier."
   [{:keys [asked gave]}]
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
 (defn- certain-until
-  "Returns the time until which a lock was certainly held. This is believed-until, or the start of the holder's writes if
-  that is later and one of the writes succeeded."
+  "Returns the time until which a lock was certainly held. This is normally the result of believed-until. If one of the
+  holder's writes succeeded, the time is extended, if necessary, to the moment at which the holder started writing."
   [{:keys [writes writing] :as hold}]
   (cond-> (believed-until hold)
     (and writing (some number? writes)) (max writing)))
@@ -124,7 +124,8 @@
       [look hold])))
 
 (defn- judge
-  "Returns the anomalies of one lock by kind, given its successful :hold operations and its queries for the holder (:who)."
+  "Returns the anomalies of one lock, by kind. `holds` are the lock's successful :hold operations, and `looks` are its :who
+  operations, which query the current holder."
   [holds looks]
   (let [effects (for [{[_ fence] :value, :keys [writes]} holds, revision writes :when (number? revision)] [revision fence])
         fence (comp second :value)
@@ -140,7 +141,7 @@
 
 (defn check-locks
   "Checks each lock separately. Without anomalies, the result is valid only if a write with an outdated fencing token was
-  rejected, and a lock was queried while it was certainly held. Otherwise, it is :unknown."
+  rejected, and a lock was queried while it was certainly held. If either is missing, the result is :unknown."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)

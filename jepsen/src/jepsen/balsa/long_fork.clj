@@ -1,7 +1,7 @@
 (ns jepsen.balsa.long-fork
   "The long-fork workload. Keys form small groups. Each key is written once, in a separate request, while other clients read
-  whole groups. Of any two reads of a group, one must include all writes that the other saw. Otherwise, they observed two
-  writes in opposite orders."
+  whole groups. For any two reads of a group, the writes seen by one read must be a subset of the writes seen by the other.
+  Otherwise, the two reads have observed writes in opposite orders."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -44,7 +44,7 @@
                    (partition 2 1 (sort-by (comp count members) reads))))))
 
 (defn- late
-  "Returns the reads that did not see a write although it was acknowledged before they began."
+  "Returns the reads that missed a write that had been acknowledged before the read began."
   [writes reads]
   (let [acknowledged (update-vals (group-by (comp first :value) writes) #(map (juxt (comp second :value) :index) %))]
     (for [{[group members] :value, :keys [invoked], :as read} reads

@@ -5,7 +5,7 @@
 
 (def ^:private more-time-s
   "How long a run may exceed its time limit to become conclusive. A server is removed or wiped only while all servers are up
-  to date, which is rare between kills on a slow machine."
+  to date, and on a slow machine they rarely catch up between two kills."
   360)
 
 (defn workload

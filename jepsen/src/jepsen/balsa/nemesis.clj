@@ -1,5 +1,6 @@
 (ns jepsen.balsa.nemesis
-  "Injects faults. A fault consists of an operation (a step) that starts it and, usually, one that ends it:
+  "Injects faults. Each fault is started by a nemesis operation, and usually ended by a second operation. These operations
+  are also called steps. For example:
 
     {:process :nemesis, :type :info, :fault :kill, :f :kill, :value [\"n2\"], :done? true, :proof {\"n2\" :dead}}
 
@@ -15,7 +16,8 @@
            (java.nio.file Files Path)))
 
 (def faults
-  "The operations that start and end each fault, by fault name. Some are implemented in jepsen.balsa.nemesis.*."
+  "The operations that start and end each fault, by fault name. Some of these operations are implemented in
+  jepsen.balsa.nemesis.*."
   {:kill [:kill :start]
    :kill-all [:kill-all :start]
    :quorum [:kill-majority :start]
@@ -45,8 +47,8 @@
   #{:backup :compact :lost-responses})
 
 (defn targets
-  "Picks the target nodes of a fault at random: the leader, a minority, a majority or any one node. With :at-leader?, picks
-  the leader, if there is one. Omits nodes that are not running."
+  "Picks the target nodes of a fault at random: the leader, a minority, a majority or any one node. With :at-leader?, always
+  picks the leader, or a random node if there is no leader. Omits nodes that are not running."
   [{:keys [nodes] :as test} {:keys [at-leader?]}]
   (let [majority (inc (quot (count nodes) 2))
         order (random/shuffled nodes)]
@@ -80,7 +82,8 @@
             :else (do (Thread/sleep 10) (recur))))))
 
 (defn- more
-  "Stores the current reading of the counter of this kind, and returns its increase since the previous reading."
+  "Stores `counted` as the current value of the traffic counter named `kind`. Returns the increase since the previous call
+  for that counter."
   [test kind counted]
   (let [[before] (swap-vals! (get-in test [:db :counted]) assoc kind counted)]
     (- counted (kind before 0))))
@@ -91,7 +94,7 @@
   (more test :held-back (net/held-back (net-of test))))
 
 (defn- proofs
-  "Returns the :proof of a fault: a map with the value `proof` for each of the nodes for which (shown? node) is true."
+  "Returns the :proof of a fault: a map from node to `proof`, for each node for which (shown? node) is true."
   [proof shown? nodes]
   (zipmap (filter shown? nodes) (repeat proof)))
 
@@ -101,7 +104,7 @@
   (fn [_test op] (:f op)))
 
 (defn- kill!
-  "Kills these nodes, and returns the operation with the nodes as :value and the dead ones as :proof."
+  "Kills these nodes, and returns the operation with the nodes as :value and the nodes that are confirmed dead as :proof."
   [test op nodes]
   (run! #(db/kill! test %) nodes)
   (assoc op :value nodes :proof (proofs :dead #(not (db/alive? test %)) nodes)))
@@ -113,7 +116,7 @@
   (kill! test op (:nodes test)))
 
 (def ^:private no-quorum-ms
-  "The minimum time for which a majority stays down: longer than a request on the etcd port waits for a leader."
+  "The minimum time for which a majority stays down. It exceeds the time that a request on the etcd port waits for a leader."
   8000)
 
 (defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]
@@ -164,7 +167,7 @@
         [shape cuts] (if (:at-leader? op)
                        [:leader-alone (net/isolate leader (:nodes test))]
                        (net/partition-of test leader))]
-    (newly-held-back test) ; Resets the count, so that earlier faults do not confirm this one.
+    (newly-held-back test) ; Resets the count, so that traffic blocked by earlier faults is not taken as proof.
     (doseq [[from to] cuts]
       (net/cut! (net-of test) from to))
     (assoc op :value [shape (vec (sort cuts))])))
@@ -176,7 +179,8 @@
 
 (def ^:private brief-cuts-per-step 10)
 
-;; Cuts only the traffic to a follower, so its requests still reach the leader, but the leader's responses arrive late.
+;; Blocks only the traffic towards a follower. The follower's requests still reach the leader, but the leader's responses are
+;; delayed.
 (defmethod invoke! :cut-followers-briefly [{:keys [nodes] :as test} op]
   (let [followers (random/shuffled (remove (hash-set (db/leader test)) nodes))]
     (newly-held-back test)

@@ -52,8 +52,8 @@
            (map #(vector % node) others)))))
 
 (defn- ring
-  "Returns the cuts that arrange the n nodes in a ring, in which each reaches only its (quot n 4) nearest neighbours on
-  either side. With five nodes, each node is thus part of a different majority. With three, every link would be cut."
+  "Returns the cuts that arrange the n nodes in a ring, in which each node can reach only its (quot n 4) nearest neighbours
+  on either side. With five nodes, each node can thus reach a different majority. With three nodes, every link would be cut."
   [nodes]
   (let [order (random/shuffled nodes)
         n (count order)

@@ -27,8 +27,8 @@
   (/ nanos 1e9))
 
 (defn spans
-  "Returns the time span of each injected fault, from the start of its first nemesis operation to the end of its last. Each
-  kind of fault has its own :row in the plot."
+  "Returns the time span of each injected fault, from the start of its first nemesis operation to the end of its last
+  operation. Each kind of fault has its own :row in the plot."
   [{:keys [faults]} history]
   (for [[row [fault steps]] (map-indexed vector faults)
         records (->> (history/nemesis-ops history)
@@ -42,7 +42,7 @@
   (format "<text x='%.0f' y='%.0f'>%s</text>" (double x) (double y) label))
 
 (defn- shades
-  "Returns the shaded background areas that mark the faults. Each kind has its own colour and row."
+  "Returns the shaded background areas that mark the faults. Each kind of fault has its own colour and row."
   [x top spans]
   (let [rows (inc (reduce max 0 (map :row spans)))
         row-height (/ height rows)]
@@ -86,7 +86,8 @@
   (format "<path d='M%.1f %dV%d' %s/>" (double x) from to attributes))
 
 (defn- time-axis
-  "Returns the frame of a diagram, with at most 13 ticks at round numbers of seconds since the first operation."
+  "Returns the frame and the time axis of a diagram. The axis shows the seconds since the first operation, with at most 13
+  ticks at round numbers."
   [x top start end]
   (let [total (seconds (- end start))
         step (first (for [power (iterate #(* 10 %) 1), factor [1 2 5]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.program
-  "Runs test applications as separate processes, so that they can be paused and killed. Each reads commands from standard
-  input, one EDN form per line, and writes its responses to standard output."
+  "Runs test applications as separate processes, so that they can be paused and killed. Each such process, called a program,
+  reads commands from standard input, one EDN form per line, and writes its responses to standard output."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -39,7 +39,7 @@
     (catch IllegalStateException _ending nil)))
 
 (defn signal!
-  "Sends the signal with this name. Throws if that fails while the program runs."
+  "Sends the named signal to the program. Throws if the signal cannot be sent although the program is still alive."
   [{:keys [^Process process] :as program} signal]
   (let [{:keys [exit err]} (shell/sh "sh" "-c" (str "kill -" signal " " (.pid process)))]
     (when (and (pos? exit) (alive? program))
@@ -55,7 +55,7 @@
 
 (defn answer!
   "Returns the program's next response. Throws an ex-info with :type and :error if the program has exited or times out. On a
-  timeout, also kills it."
+  timeout, also kills the program."
   [{:keys [^BufferedReader out] :as program}]
   (let [line (deref (future (try (.readLine out) (catch IOException _ended nil))) patience-ms :silent)]
     (when (= :silent line)
@@ -71,8 +71,9 @@
   (answer! program))
 
 (defn start!
-  "Starts the namespace's -main as a process on a node's network, or on the harness's if node is nil, and waits until it is
-  ready. The process is killed when the harness exits."
+  "Runs the -main function of the namespace `main` in a new process, waits until the process is ready, and returns it as a
+  program. The process uses the node's network, or the harness's network if node is nil. It is killed when the harness
+  exits."
   [test node main & arguments]
   (let [command (cond->> (java-command test main arguments)
                   node (db/command-beside test node))

@@ -5,7 +5,7 @@
             [jepsen.balsa.history :as history]))
 
 (defn log!
-  "Prints a line with the seconds since the harness started, if the test reports its progress."
+  "Prints the text, preceded by the seconds since the harness started. Does nothing unless the test has :progress? set."
   [{:keys [progress?]} text]
   (when progress?
     (print (format "%4d s  %s%n" (quot (history/now) 1000000000) text))
@@ -60,7 +60,7 @@
   (str "Periods judged: " (:judged liveness) " for liveness, " (:judged attribution) " for attribution."))
 
 (defn files
-  "Returns a line for each report that a run has left."
+  "Returns one line for each report file of the run, with the file's path."
   [{:keys [dir]}]
   (for [[label file-name] [["Results:  " "results.edn"] ["Timeline: " "timeline.html"] ["Plots:    " "perf.svg"]]
         :let [file (io/file dir file-name)]

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.queue
-  "The queue workload. Producers append keys, which the store orders after all existing ones. Consumers delete the first
-  key, on the condition that it is unchanged. Every acknowledged element must be dequeued exactly once, in key order, or
-  remain in the queue."
+  "The queue workload. Producers append elements, each under a new key that sorts after all existing keys of the queue.
+  Consumers delete the first key, on the condition that it is unchanged. Every acknowledged element must be dequeued exactly
+  once, in key order, or remain in the queue."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -49,8 +49,8 @@
   (for [[element n] (frequencies coll) :when (< 1 n)] element))
 
 (defn- unexplained
-  "Returns the observed elements that no add explains: they were never sent, were rejected, or were acknowledged with
-  another key."
+  "Returns the observed elements that do not match any add operation: elements that were never added, whose add was rejected,
+  or whose add was acknowledged with a different key."
   [adds seen]
   (let [added (into {} (map (fn [{[key element] :value, :keys [type]}] [element [type key]])) adds)]
     (remove (fn [[key element]]
@@ -69,8 +69,8 @@
      :back-again (set/intersection (before known) (set value))}))
 
 (defn check-queue
-  "Checks the dequeued and remaining elements against the added ones. A take with an unknown outcome may or may not have
-  removed its element."
+  "Checks the dequeued and remaining elements against the elements that were added. A take with an unknown outcome may or may
+  not have removed its element."
   [_test history]
   (let [{adds :add, takes :take, looks :look} (group-by :f (history/completions history))
         takes (filter #(or (= :ok (:type %)) (and (= :info (:type %)) (first (:value %)))) takes)
@@ -93,7 +93,8 @@
            wrong)))
 
 (defn- generator
-  "Returns a generator of adds with unique elements, slightly fewer takes, and occasional reads of the whole queue."
+  "Returns a generator of adds, takes and occasional reads of the whole queue. Each added element is unique, and takes are
+  slightly less frequent than adds."
   [elements]
   (fn [_test _ctx]
     (case (int (random/below 20))

@@ -28,7 +28,8 @@
                (assoc op :type (if written :ok :fail)))))))
 
 (defn- key-after
-  "Returns a random key from the group that is active after this many operations."
+  "Returns a random key from the group of keys that is in use after this many operations. The workload moves on to a new
+  group after a fixed number of operations."
   [operations]
   (str "r" (+ (* keys-at-once (quot operations (* keys-at-once operations-per-key)))
               (random/below keys-at-once))))

@@ -1,7 +1,8 @@
 (ns jepsen.balsa.revisions
-  "Checks that the store's revision is monotonic across all kinds of calls: no response has a lower revision than was known
-  before its request, and every change has a higher one. Stale reads, and responses that report only a key's revision, are
-  exempt. Workloads with multi-key operations use this checker, because jepsen.balsa.linearizable handles only single keys."
+  "Checks that the store's revision is monotonic across all kinds of calls: a response's revision must be at least as high as
+  that of every call that completed before the request was sent. If the call changed the store, its revision must be strictly
+  higher. Stale reads, and responses that report only a key's revision, are exempt. Workloads with multi-key operations use
+  this checker, because jepsen.balsa.linearizable handles only single keys."
   (:require [jepsen.balsa.history :as history]))
 
 (defn- changed?

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.schedule
-  "Decides when faults begin and end, and records their steps: the nemesis operations that start and end them. A lasting
-  fault is one that stays active for lasting-ms. Background faults are those in nemesis/background."
+  "Decides when faults begin and end, and records their steps: the nemesis operations that start and end them. Most faults
+  are short, but a lasting fault stays active for lasting-ms. Background faults, which are listed in nemesis/background,
+  leave the servers healthy."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
@@ -22,8 +23,8 @@
       (merge op {:error (str failure)} (select-keys (ex-data failure) [:anomaly?])))))
 
 (defn- apply!
-  "Performs a step of a fault, and records its start and its result. Steps run one at a time. If a step returns an :await
-  function, which waits for its proof, other steps may run during that wait."
+  "Performs a step of a fault, and records its start and its result. Steps run one at a time. A step may return an :await
+  function, which waits for proof that the fault took effect. Other steps may run during that wait."
   [{:keys [db history] :as test} fault step]
   (let [op (history/record! history (merge {:process :nemesis, :type :info, :fault fault, :value nil} step))
         {:keys [await] :as done} (locking db (attempt op #(nemesis/invoke! test %)))
@@ -37,7 +38,8 @@
   30)
 
 (defn- await-service
-  "Waits until there is a leader and served-between-faults more client operations have succeeded, or (running?) is false."
+  "Waits until there is a leader and served-between-faults more client operations have succeeded, or until (running?) is
+  false."
   [{:keys [history] :as test} running?]
   (while (and (running?) (not (db/leader test)))
     (Thread/sleep 50))
@@ -51,9 +53,10 @@
   16000)
 
 (defn- lasting-number
-  "Returns nil if this round of the fault is a short one. If it is a lasting one, returns half the round number, with which
-  disk faults vary their target and delay. For a disk fault, every second round is lasting, and so is every round until the
-  fault is confirmed. With --lasting, every second round of the other non-background faults is lasting too."
+  "Decides whether this round (repetition) of the fault is lasting or short. Returns nil for a short round. For a lasting
+  round, returns half the round number, which disk faults use to vary their target and delay. All rounds of a disk fault are
+  lasting until the fault is confirmed (see confirm!), and after that every second round is. With --lasting, every second
+  round of the other faults is lasting too, except for background faults."
   [{:keys [db lasting]} fault round]
   (when (if (flushes/faults fault)
           (or (even? round) (not (@(:confirmed db) fault)))
@@ -61,15 +64,16 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. This is
-  true only until that change, and only if the fault runs alone: it is a lasting one, or the :room semaphore still has a free
-  permit."
+  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. Returns
+  true only if the leader has not changed yet, and this fault runs alone, apart from background faults. A lasting fault
+  always runs alone. A short fault runs alone if the :room semaphore, which admits two faults, still has a free permit."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
 
 (defn- confirm!
-  "Marks the fault as confirmed once it has had an effect and, for a disk fault, the health checkers have evaluated it."
+  "Marks the fault as confirmed if it has had an effect. A disk fault must also have been evaluated by the liveness and
+  attribution checkers."
   [{:keys [db history] :as test} fault]
   (when (and (not (@(:confirmed db) fault))
              (some #(and (= fault (:fault %)) (seq (:proof %))) @history)
@@ -86,8 +90,9 @@
     (and (< 2 (count competing)) (competing fault) (confirmed fault) (not-every? confirmed competing))))
 
 (defn run-fault!
-  "Starts and ends one kind of fault repeatedly, until (running?) is false. Apart from background faults, at most two kinds
-  are active at a time, and each releases its permits of the :room semaphore only after clients have been served again."
+  "Starts and ends one kind of fault repeatedly, until (running?) is false. The :room semaphore ensures that at most two
+  faults are active at a time, not counting background faults. After a fault ends, its permits are released only once client
+  operations succeed again."
   [{:keys [db] :as test} fault running?]
   (let [[begin end] (nemesis/faults fault)
         ^Semaphore room (:room db)
@@ -98,7 +103,7 @@
     (wait! 500 2000)
     (doseq [round (range) :while (running?)
             :let [lasting (when end (lasting-number test fault round))
-                  ;; Brief cuts run alone, because they would heal a concurrent partition.
+                  ;; :brief-cuts runs alone, because ending each of its cuts would also heal a concurrent partition.
                   permits (int (cond (nemesis/background fault) 0, (or lasting (= :brief-cuts fault)) 2, :else 1))
                   ;; These faults need all servers up, so they start alone. Another fault may then overlap them.
                   start-permits (int (if (#{:member :wipe :damage :lag :snapshot} fault) 2 permits))]]

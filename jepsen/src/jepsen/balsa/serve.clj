@@ -11,7 +11,7 @@
   {"html" "text/html", "svg" "image/svg+xml"})
 
 (defn- verdict
-  "Returns the verdict of the run in a directory as text, or an empty string if it has no results."
+  "Returns the verdict of the run in a directory as text, or an empty string if the directory has no results."
   [^File directory]
   (let [results (io/file directory "results.edn")]
     (if (.isFile results)
@@ -44,7 +44,7 @@
       (.write out ^bytes body))))
 
 (defn start!
-  "Serves the directory on the port, or on any free port if that is 0. Returns the server."
+  "Serves the directory on the port, or on any free port if `port` is 0. Returns the server."
   ^HttpServer [directory port]
   (let [root (.getCanonicalFile (io/file directory))
         server (HttpServer/create (InetSocketAddress. (InetAddress/getLoopbackAddress) (int port)) 0)]

@@ -90,14 +90,14 @@
       (seq wrong) (assoc :wrong-reads (count wrong), :first-wrong (first wrong)))))
 
 (defn check-backups
-  "Returns :unknown unless a backup succeeded. check-set checks its contents."
+  "Returns :unknown unless at least one backup succeeded. The contents of backups are checked by check-set."
   [_test history]
   (let [taken (count (filter #(and (:backup? %) (= :ok (:type %))) history))]
     (checker/verdict (pos? taken) {:count taken} {})))
 
 (defn- generator
-  "Returns a generator of adds with unique elements, and occasional reads. Backups are frequent until one has succeeded,
-  because a run needs one."
+  "Returns a generator of adds with unique elements, and occasional reads. Reads often use a backup until the first backup
+  has succeeded, because a run without a successful backup is inconclusive."
   [element backed-up?]
   (fn [_test _ctx]
     (case (int (random/below 10))

@@ -2,8 +2,9 @@
   "Finds overlapping intervals, of time or of revisions.")
 
 (defn crowds
-  "Given spans [begin end item], returns the items of each group of more than n spans that overlap at one point, ordered by
-  begin. A span that ends where another begins does not overlap it."
+  "Finds the points at which more than n spans overlap. Each span is [begin end item]. For each such point, returns the items
+  of the overlapping spans, ordered by their begin values. Two spans do not overlap if one ends exactly where the other
+  begins."
   [n spans]
   (->> (sort-by first spans)
        (reductions (fn [on [begin :as span]]

@@ -8,9 +8,9 @@
            (java.net HttpURLConnection URI)))
 
 (defn lines
-  "Sends a GET, or a POST if there is a :body. Returns the response lines that arrive until :lines-max or the timeout :ms is
-  reached, and then closes the connection, even in mid-stream. Returns no lines if the request fails or the status is not
-  200."
+  "Sends a GET, or a POST if there is a :body. Reads the response until it ends, :lines-max lines have arrived, or :ms
+  milliseconds have elapsed. Then closes the connection, and returns the lines. Returns no lines if the request fails or the
+  status is not 200."
   [url headers {:keys [body lines-max ms]}]
   (let [^HttpURLConnection connection (.openConnection (.toURL (URI/create url)))
         end (+ (System/nanoTime) (* 1000000 ms))]
@@ -69,8 +69,8 @@
       [])))
 
 (defn watch
-  "Returns the events of a watch that resumes after the revision `after`. If that is nil, a stream starts with the current
-  keys, and a long poll starts at the current revision."
+  "Returns the events of a watch that resumes after the revision `after`. If `after` is nil, a streaming watch first sends
+  the existing keys, and a long poll starts at the current revision."
   [server selectors after form {:keys [ms] :as until}]
   (let [url (str server "/v1/watch?" (str/join "&" selectors))
         from (when after (str "&from=" (inc after)))]

@@ -168,8 +168,8 @@
     (shares-clients? opts) java-client/shared))
 
 (defn- with-limits
-  "Sets :more-time, the time by which a run may exceed its limit, to at least 30 s per kind of fault. For key-workloads and
-  client-register, also sets :successes-min, the number of operations that must succeed."
+  "Raises :more-time, the time by which a run may exceed its time limit, to at least 30 s per kind of fault. If the workload
+  is client-register or is listed in key-workloads, also sets :successes-min, the number of operations that must succeed."
   [{:keys [faults rate time-limit workload] :as test}]
   (cond-> (update test :more-time #(max (or % evidence/more-time-max-s) (* 30 (count faults))))
     (some #{workload} (conj key-workloads "client-register"))

@@ -4,7 +4,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private ops-max
-  "The maximum number of operations to show, because browsers are slow with more. The latest ones are kept."
+  "The maximum number of operations to show, because browsers are slow with more. A longer history is reduced to its latest
+  operations."
   5000)
 
 (def ^:private nanos-per-pixel 1000000)

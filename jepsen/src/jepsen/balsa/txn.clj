@@ -1,6 +1,6 @@
 (ns jepsen.balsa.txn
-  "The transaction workload: optimistic transactions on several lists. Each reads its lists, writes on the condition that
-  they are unchanged, and retries on a conflict. Checked by jepsen.balsa.lists."
+  "The transaction workload: optimistic transactions on several lists. The client reads the lists that it will append to,
+  commits on the condition that they are unchanged, and retries on a conflict. Checked by jepsen.balsa.lists."
   (:require [jepsen.balsa.append :as append]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -24,7 +24,8 @@
    :else (for [k (keys seen)] {:get {:key k}})})
 
 (defn- commit!
-  "Runs the steps as a transaction. Returns them with the values read, or nil if every attempt had a conflict."
+  "Runs the steps as a transaction. Returns the steps with the results of their reads filled in, or nil if every attempt had
+  a conflict."
   [server steps]
   (let [written (distinct (for [[f k] steps :when (= :append f)] k))
         found (fn [k] (let [{:keys [found mod-revision]} (kv/get server k)]

@@ -48,12 +48,14 @@
       steps)))
 
 (defn place
-  "Returns the revision after which a watcher resumes following these steps, or nil if it must start over."
+  "Returns the revision after which a watcher must resume once it has received these steps, or nil if the watcher must start
+  over. `after` is the watcher's position before the steps."
   [after steps]
   (reduce (fn [_ [_ revision]] revision) after steps))
 
 (defn- borrow!
-  "Reserves and returns a watcher: the one with this ID if an ID is given, otherwise an idle one or a new one."
+  "Reserves and returns the watcher with this ID. If `id` is nil, picks an idle watcher, or creates a new watcher if none is
+  idle."
   [test watchers id]
   (locking watchers
     (let [idle (remove :busy? (vals @watchers))
@@ -72,8 +74,8 @@
   (apply stream/watch (db/url test node) arguments))
 
 (defn- listen!
-  "Connects the watcher to a random server other than its previous one, using Server-Sent Events, JSON lines or long polling
-  at random. Returns the watcher with the received steps appended to its :steps."
+  "Connects the watcher to a random server other than the server that it used last. Picks the protocol at random: Server-Sent
+  Events, JSON lines or long polling. Returns the watcher with the received steps appended to its :steps."
   [test {:keys [selectors after node] :as watcher} until]
   (let [node (random/one-of (remove #{node} (:nodes test)))
         form (random/one-of [:server-sent :lines :poll])
@@ -124,7 +126,7 @@
       :watch (watch! test server watchers op))))
 
 (defn- generator
-  "Returns a generator of watches, deletes, and writes of one key or of several keys at one revision."
+  "Returns a generator of watches, deletes and writes. A write sets either one key, or several keys in one transaction."
   []
   (let [values (atom 0)
         some-key #(str (random/one-of prefixes) (random/below keys-per-prefix))]

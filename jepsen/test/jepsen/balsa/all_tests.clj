@@ -1,5 +1,5 @@
 (ns jepsen.balsa.all-tests
-  "Runs the test namespaces of one tier for Maven."
+  "Maven's entry point for the Clojure tests. Runs the test namespaces of one tier: default, extended or full."
   (:require [clojure.java.io :as io]
             [clojure.string :as string]
             [clojure.test :as test]))

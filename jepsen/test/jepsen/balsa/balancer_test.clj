@@ -13,7 +13,7 @@
   (doto (ServerSocket. 0 8 (InetAddress/getByName "127.0.0.1")) (.setSoTimeout timeout-ms)))
 
 (defn- send!
-  "Sends a byte. Returns a future of what the other socket reads."
+  "Writes the byte n to the socket `from`. Returns a future of the next byte that the socket `to` reads."
   [^Socket from ^Socket to n]
   (.write (.getOutputStream from) (int n))
   (future (.read (.getInputStream to))))

@@ -5,7 +5,7 @@
             [jepsen.balsa.recipes.cache :as cache]))
 
 (defn- view
-  "Returns the correct view after the write with this id, whose revision is ten times the id."
+  "Returns the view (cache snapshot) that is correct after the write with this ID. The write's revision is ten times its ID."
   [id & {:as more}]
   (merge {:claimed (* 10 id), :revision (* 10 id), :manifest {:id id, :items {id id}}, :items {id id}} more))
 
@@ -25,7 +25,7 @@
     :unknown []
     :unknown [(saw [empty-view])]
     true [(saw [empty-view (view 1 :claimed 19) (view 3 :claimed 20)] :awaited 20 :value {:last? true})]
-    ;; Valid: one cache may lag behind another, if its wait timed out or was interrupted.
+    ;; Valid: a cache may lag behind another cache if the wait for it to catch up timed out or was interrupted.
     true [(saw [(view 2)]) (saw [(view 1)] :awaited 20 :reached false) (saw [(view 1)] :awaited 20 :reached :interrupted)]
 
     #{:inconsistent} [(saw [(view 2 :items {1 1, 2 2})])]

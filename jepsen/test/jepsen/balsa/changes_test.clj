@@ -17,7 +17,8 @@
                                     :then (for [[key value] pairs] {:put {:key key, :value value}})}]}])
 
 (defn- told
-  "Returns a :watch operation in which this watcher received these steps. It watches the prefix a and the key b."
+  "Returns a :watch operation in which this watcher received these steps. The watcher selects the prefix `a` and the key
+  `b`."
   [watcher & steps]
   [:ok :watch {:watcher watcher, :selectors ["prefix=a" "key=b"], :steps (vec steps)}])
 

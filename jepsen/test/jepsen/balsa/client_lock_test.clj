@@ -7,7 +7,7 @@
 (defn- nanos "Converts milliseconds to nanoseconds." [ms] (* 1000000 ms))
 
 (defn- write
-  "Returns a write at this time, with `remaining` ms left on the lease. A nil revision means that it was rejected."
+  "Returns a write at this time, with `remaining` ms left on the lease. A nil revision means that the write was rejected."
   [at remaining revision & {:as more}]
   (merge {:type :ok, :asked (nanos at), :answered (nanos (inc at)), :alive? (pos? remaining), :remaining (nanos remaining)
           :revision revision}
@@ -36,7 +36,7 @@
 (deftest delays-are-not-anomalies
   (are [ops] (true? (verdict (cons paused ops)))
     [(hold 3 3500 [(write 3501 2000 4) (write 4500 2000 5)])]
-    ;; The holder was paused between acquiring the lock and reporting it.
+    ;; Valid: the holder of token 3 was paused after acquiring the lock, so the harness learned of that acquisition late.
     [(hold 4 9000 [(write 9001 2000 5) (write 9500 2000 6)]) (hold 3 9100 [(write 9101 0 nil)])]
     [(hold 3 5000 [(write 5001 2000 nil :answered (nanos 9000))])]
     [(hold 3 5000 [(write 5001 2000 nil :type :info)])]

@@ -15,12 +15,13 @@
   [[:nemesis :info kind nil {:fault kind, :proof {"n1" :hit}}]])
 
 (defn- leader
-  "Returns a vector with one record, which observes a leader in this term."
+  "Returns a vector with one record: the observation of a leader in this term."
   [term]
   [[:observer :info :leader nil {:leader-term term}]])
 
 (defn- check
-  "Checks a history of a cluster of `size` nodes. The history starts with a leader in term 1, followed by the parts."
+  "Checks a history of a cluster of `size` nodes. The history starts with a leader in term 1, followed by the records of each
+  sequence in `parts`."
   [size faults parts]
   (evidence/checker {:nodes (range size), :faults (zipmap faults (repeat []))}
                     (apply history (apply concat (leader 1) parts))))

@@ -24,7 +24,7 @@
     [op (merge (update op :time inc) {:done? true, :servers (servers faults)} more)]))
 
 (defn- writes
-  "Returns the records of one :patient? (long-timeout) probe per second. The probes of the seconds `from` through `to` time
+  "Returns the records of one :patient? (long-timeout) probe per second. The probes sent in seconds `from` through `to` time
   out, and the others succeed."
   [from to]
   (for [t (range 31)
@@ -41,7 +41,7 @@
      :value (merge (zipmap nodes (repeat "up")) health)}))
 
 (defn- run
-  "Returns a history of these parts, in a cluster that is healthy at first."
+  "Merges these sequences of records into a history, in which the cluster is initially healthy."
   [& parts]
   (sort-by :time (apply concat
                         [{:process :observer, :type :info, :f :initial-state, :time 0, :servers (servers {})}]
@@ -49,7 +49,7 @@
                         parts)))
 
 (defn- cut
-  "Returns the records of a nemesis operation that partitions n1 from these nodes after one second."
+  "Returns the records of a nemesis operation that partitions n1 from these nodes one second into the run."
   [& others]
   (step 1 :start-partition {} :value [:shape (mapcat (fn [other] [["n1" other] [other "n1"]]) others)]))
 
@@ -139,7 +139,7 @@
       true [:hung-disk] history
       :unknown [:hung-disk :slow-disk] history
       :unknown [:hung-disk] (run hung (step 4 :release-disks {}) served (reports "n2" 1 30 {}))
-      :unknown [:hung-disk] (remove #(= :health (:f %)) history) ; As if /v1/cluster were denied.
+      :unknown [:hung-disk] (remove #(= :health (:f %)) history) ; As if requests to /v1/cluster were denied.
       true [:kill] outage))) ; A history without observations.
 
 (deftest workloads-do-not-see-observations

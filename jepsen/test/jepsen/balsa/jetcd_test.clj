@@ -57,7 +57,8 @@
     (is (= #{:released-without-unlock} (check in-etcd {:abandoned [], :repeated 0}) (check election {})))))
 
 (defn- watched
-  "Returns the checker's result for acknowledged writes at revisions 2 to 4, and one watcher that polled these logs."
+  "Returns the checker's result for a history with acknowledged writes at revisions 2 to 4, and a single watcher. Each of the
+  `logs` is the list of entries that one poll of that watcher returned."
   [test & logs]
   (watchers/checker test (apply histories/in-turn
                                 (concat (for [revision [2 3 4]] [:ok :write (str revision) {:revision revision}])

@@ -7,8 +7,8 @@
            (java.net InetAddress InetSocketAddress ServerSocket)))
 
 (defn- answering
-  "Starts a server that responds to every request with this status, headers and JSON body. If the status is nil, it closes
-  the connection instead."
+  "Starts a server that responds to every request with this status, headers and JSON body. If the status is nil, the server
+  closes the connection instead."
   ^HttpServer [status headers ^String body]
   (let [server (HttpServer/create (InetSocketAddress. (InetAddress/getLoopbackAddress) 0) 0)]
     (.createContext server "/"
@@ -29,7 +29,8 @@
   (str "http://127.0.0.1:" (.getPort (.getAddress server))))
 
 (defn- calls
-  "Runs (ask url) against a server with this response. Returns the recorded call, with the operation's type as :op."
+  "Runs (ask url) against a server that returns the given status, headers and body. Returns the recorded call, with the
+  operation's type as :op."
   [ask status headers body]
   (let [server (answering status headers body)]
     (try

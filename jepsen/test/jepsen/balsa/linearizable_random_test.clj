@@ -29,8 +29,9 @@
          {:revision revision}))
 
 (defn- after
-  "Returns the possible states of the register after this call, or none if its response is impossible in this state. A write
-  without a response may take effect at any later revision, and writes to other keys may have raised the store's revision."
+  "Returns the possible states of the register after this call, or no states if the call's response is impossible in the
+  current state. A write without a response may take effect at any later revision, and writes to other keys may have raised
+  the store's revision."
   [{:keys [f value type conflict revision] :as call} register revision-max]
   (let [shown (select-keys call [:found :version :create-revision :mod-revision :revision])]
     (cond
@@ -88,7 +89,8 @@
   (assoc (select-keys call [:id :key :f :value :if-match :if-none-match :start :end]) :type :info))
 
 (defn- random-history
-  "Returns random calls to one register. Some writes have no response, and some of those have no effect."
+  "Returns random calls to one register. Some writes have no response, and some of the writes without a response have no
+  effect."
   [size]
   (loop [i 1, register nothing, calls []]
     (if (< size i)

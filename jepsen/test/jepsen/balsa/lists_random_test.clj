@@ -8,7 +8,8 @@
 (def ^:private all-keys ["x" "y"])
 
 (defn- perform
-  "Applies a transaction. Returns the resulting lists, and its steps with the values read."
+  "Applies a transaction. Returns the resulting lists, and the transaction's steps with the results of their reads filled
+  in."
   [store steps]
   (reduce (fn [[store done] [f k v]]
             (if (= :append f)
@@ -37,8 +38,8 @@
          (if (zero? (random/below 2)) [:r k nil] [:append k (+ (* 10 n) i)]))))
 
 (defn- random-txns
-  "Returns transactions that take effect in sequence. Some have no response, and some of those have no effect. The last one
-  reads all lists."
+  "Returns transactions that take effect in sequence. Some transactions have no response, and such a transaction may have no
+  effect. The last transaction reads all lists."
   [size]
   (loop [n 1, store {}, txns []]
     (let [time (* 10 n)
@@ -53,8 +54,8 @@
           (recur (inc n) next-store (conj txns (assoc txn :steps done))))))))
 
 (defn- damaged
-  "Returns the transactions with a random one changed: a list that it read is truncated, or its end is moved to its start. If
-  the chosen transaction has an unknown outcome, nothing changes."
+  "Corrupts one random transaction, and returns all transactions. Either a list that the transaction read is truncated, or
+  its end time is set to its start time. If the chosen transaction has an unknown outcome, nothing changes."
   [txns]
   (let [i (random/below (count txns))
         {:keys [steps type] :as txn} (nth txns i)
@@ -66,7 +67,7 @@
                     :else (assoc txn :end (:start txn))))))
 
 (defn- history
-  "Converts the transactions to a history. If one starts exactly when another ends, they count as concurrent."
+  "Converts the transactions to a history. If a transaction starts exactly when another ends, they count as concurrent."
   [txns]
   (let [records (mapcat (fn [process {:keys [type start end steps]}]
                           [[start 0 process {:type :invoke}] [end 1 process {:type type, :value steps}]])

@@ -74,8 +74,8 @@
                                 [:ok :txn [[:append "x" 1]]])
     ["G-single-realtime" 2] (in-turn [:ok :txn [[:append "x" 1]]]
                                      [:ok :txn [[:r "x" []]]])
-    ;; The first transaction does not see the second's append to x. The second ends before the third begins. The third does
-    ;; not see the first's append to y, which closes the cycle.
+    ;; Call the transactions T1, T2 and T3. T1 does not see T2's append to x, so T1 precedes T2. T2 ends before T3 begins. T3
+    ;; does not see T1's append to y, so T3 precedes T1, which closes the cycle.
     ["G2-realtime" 3] (history [0 :invoke :txn [[:r "x" nil] [:append "y" 1]]]
                                [1 :invoke :txn [[:append "x" 1]]]
                                [1 :ok :txn [[:append "x" 1]]]

@@ -31,7 +31,8 @@
     #{:holder-denied} [(hold 1 [0 1 3000] 2) (who-during nil 2500 2600)]
     #{:holder-denied} [(hold 3 [0 1 9] 4) (who-during 1 5 6)]
     #{:late-writes} [(hold 1 [0 1 3000] 2 5) (hold 3 [1990 2500 2600] 4)]
-    ;; First, two clients believe that they hold the lock simultaneously. Second, two grants have the same fencing token.
+    ;; In the first case, two clients believe that they hold the lock simultaneously. In the second case, two grants have the
+    ;; same fencing token.
     #{:held-by-two} [(hold 1 [0 1 900] 2) (hold 3 [10 500 600] 4)]
     #{:held-by-two} [(hold 1 [0 1 9] 2) (hold 1 [10 11 19] 4)]
     #{:gone-back} [(hold 1 [0 1 9] 2) (who 3 "p3") (who 1 "p1")]

@@ -11,8 +11,8 @@
     true (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{1 2}]])
     true (together [:ok :write [0 1]] [:ok :write [1 2]] [:ok :read [0 #{1}]] [:ok :read [1 #{2}]])
     true (in-turn [:info :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])
-    ;; Invalid, in order: two reads that see writes in opposite orders, such a pair among other reads, and a read that does
-    ;; not see an acknowledged write.
+    ;; The invalid cases, in order: two reads see writes in opposite orders; the same anomaly occurs among other reads; a
+    ;; read misses an acknowledged write.
     false (together [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{1}]] [:ok :read-page [0 #{2}]])
     false (together [:ok :read [0 #{1}]] [:ok :read [0 #{2 3}]] [:ok :read [0 #{1 2 3}]] [:ok :read [0 #{}]])
     false (in-turn [:ok :write [0 1]] [:ok :write [0 2]] [:ok :read [0 #{2}]])))

@@ -5,7 +5,7 @@
             [jepsen.balsa.random :as random]))
 
 (defn- reaches
-  "Returns how many nodes, itself included, can talk with this one in both directions."
+  "Returns how many nodes can communicate with the given node in both directions, including that node itself."
   [nodes cuts node]
   (count (remove #(or (cuts [node %]) (cuts [% node])) nodes)))
 

@@ -6,7 +6,8 @@
             [jepsen.balsa.past.workload :as workload]))
 
 (def ^:private writes
-  "Three writes, which create, update and delete key a. The first also deletes the missing key b, and the second creates b."
+  "Three writes, which create, update and delete the key `a`. The first write also deletes the nonexistent key `b`, and the
+  second write creates `b`."
   [[:ok :write {:writes {"a" "1", "b" nil}, :revision 1, :changed ["a"]}]
    [:ok :write {:writes {"a" "2", "b" "3"}, :revision 3, :changed ["a" "b"]}]
    [:ok :write {:writes {"a" nil}, :revision 5, :changed ["a"]}]])
@@ -68,7 +69,7 @@
     (are [expected replay] (= expected (problem replay))
       nil {}
       nil {:from 1, :before {"a" [1 "1"]}, :to 4, :after {"a" [3 "2"], "b" [3 "3"]}, :changes [update-a create-b]}
-      :missed-change {:changes [create-b]} ; The listings agree with this change, but key a's changes are missing.
+      :missed-change {:changes [create-b]} ; Yields the right final listing, but omits all changes of the key `a`.
       :missed-change {:changes [create update-a delete]}
       :out-of-order {:changes [create update-a delete create-b]}
       :out-of-order {:from 1}

@@ -5,8 +5,8 @@
             [jepsen.balsa.recipes.read-write-lock :as read-write-lock]))
 
 (defn- writer
-  "Returns the operation of a writer that held the lock between two times, and wrote at these revisions. A nil revision is a
-  write that was rejected because the lock was lost."
+  "Returns the operation of a writer that held the lock between two times, and wrote at these revisions. A nil revision
+  stands for a write that was rejected because the lock was lost."
   [token [got gave] & revisions]
   [:ok :hold {} {:key token, :asked got, :got got, :gave gave
                  :writes (for [revision revisions]

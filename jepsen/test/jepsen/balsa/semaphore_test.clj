@@ -45,12 +45,13 @@
     true [late (hold 3 [0 1 4000] (write [2 3900] true nil))]
 
     #{:too-many-in-use} [late (look 3)]
-    ;; By revision, three permits overlap: the first still authorizes a write after the third was created.
+    ;; In revision order, three permits overlap: the first permit still authorizes a write after the third was created.
     #{:too-many-effects} [late
                           (hold 10 [20000 20001 20009] (write [20002 20003] true 13))
                           (hold 11 [20010 20011 20019] (write [20012 20013] true 14))
                           (hold 12 [20020 20021 20029] (write [20022 20023] true 15))]
-    ;; In real time, three clients consider their permits valid simultaneously. By revision, the permits do not overlap.
+    ;; In real time, three clients consider their permits valid simultaneously, although the permits do not overlap in
+    ;; revision order.
     #{:too-many-holders} [late
                           (hold 10 [20000 20001 20100] (write [20050 20051] true 11))
                           (hold 12 [20000 20002 20100] (write [20050 20052] true 13))

@@ -54,8 +54,8 @@
   (teardown! [_ test] (nemesis/teardown! wrapped test)))
 
 (defn package
-  "Returns the nemesis package for the requested faults. It omits the library's :minority-third target, which selects no node
-  in a cluster of three. It uses the ring partition only with five nodes or more."
+  "Returns the nemesis package for the requested faults. The package omits the library's :minority-third target, which
+  selects no node in a three-node cluster. It includes the ring partition only if there are at least five nodes."
   [database {:keys [faults interval nodes]}]
   (let [processes {:targets [:one :primaries :primaries :majority :all]}
         options {:db database, :faults (set faults), :interval interval, :kill processes, :pause processes

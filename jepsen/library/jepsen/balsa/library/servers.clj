@@ -1,5 +1,6 @@
 (ns jepsen.balsa.library.servers
-  "Runs Balsa on the library's nodes, and checks its logs. A pid file exists as long as its server should be running."
+  "Runs Balsa on the remote nodes that the Jepsen library manages, and checks the servers' logs. A node's PID file exists for
+  as long as its server is expected to be running."
   (:require [clojure.string :as str]
             [jepsen [control :as c] [db :as db] [store :as store] [util :as util]]
             [jepsen.balsa.crashes :as crashes]
@@ -37,7 +38,7 @@
           (c/exec :rm pidfile))))
 
 (defn await-ready!
-  "Waits until the server knows a leader. Client requests before that would test nothing."
+  "Waits until the server knows a leader. Until then, client requests would only fail, and so would test nothing."
   [url]
   (util/await-fn #(when (not= 200 (:status (kv/exchange! "GET" (str url "/readyz") {})))
                     (throw (ex-info "not ready" {})))

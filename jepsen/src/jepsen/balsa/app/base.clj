@@ -10,8 +10,8 @@
   (into-array CallOption chosen))
 
 (defn connect
-  "Returns a new client for one :url or several :urls. :consistency names the default Consistency of its reads, and
-  :without-sessions turns off its write sessions."
+  "Returns a new client that connects to :url, or to all of :urls. The optional :consistency is the name of the default
+  Consistency for reads. If :without-sessions is true, the client's write sessions are disabled."
   ^BalsaClient [{:keys [url urls consistency without-sessions]}]
   (-> (BalsaClient/builder)
       (.endpoints ^"[Ljava.lang.String;" (into-array String (or urls [url])))
@@ -30,7 +30,7 @@
        :error (keyword (.code failure))})))
 
 (defn spawn!
-  "Runs f on a new daemon thread, and returns the thread. An exception ends the application, which fails the test."
+  "Runs f on a new daemon thread, and returns the thread. If f throws, the application exits, and the test therefore fails."
   ^Thread [f]
   (doto (Thread. ^Runnable #(try
                               (f)

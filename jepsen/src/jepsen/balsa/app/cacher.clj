@@ -34,8 +34,8 @@
     (peek (swap! views conj (view cache)))))
 
 (defn- open!
-  "Opens the :cache unless it is already open, and returns the state. A background thread records a snapshot whenever the
-  cache's revision advances, until the cache is closed."
+  "Opens a CachedPrefix and stores it in the state as :cache, unless the state already has a cache. Returns the state. A
+  background thread records a snapshot whenever the cache's revision advances, until the cache is closed."
   [state]
   (when-not (:cache @state)
     (let [cache (.cached ^BalsaClient (:client @state) ^String prefix (base/options))
@@ -52,8 +52,8 @@
   (swap! state assoc :client (base/connect @state) :cache nil))
 
 (defn- write!
-  "In one transaction, sets each key in :puts to :id, deletes each key in :deletes, and updates the manifest. Fails with
-  :conflict if another client changed the manifest concurrently."
+  "In one transaction, writes the value :id to each key in :puts, deletes each key in :deletes, and updates the manifest.
+  Fails with :conflict if another client changed the manifest concurrently."
   [^BalsaClient client {:keys [id puts deletes]}]
   (let [^String k manifest-key
         current (.orElse (.get client k (base/options (CallOption/consistency Consistency/LINEARIZABLE))) nil)

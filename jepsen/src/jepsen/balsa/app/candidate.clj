@@ -7,8 +7,9 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "Runs the leader's task: adds a map that describes this term as leader to the :terms queue, and blocks until the map's
-  :finished promise is delivered or the candidate withdraws. An interrupt delivers :interrupted, but does not end the task."
+  "Runs while the candidate is the leader. Adds a map that describes this period of leadership (a term) to the :terms queue,
+  and blocks until the term's :finished promise is delivered or the candidate withdraws. If the thread is interrupted,
+  delivers the term's :interrupted promise and keeps blocking."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)
@@ -18,7 +19,7 @@
         (catch InterruptedException _ (deliver interrupted true))))))
 
 (defn join!
-  "Joins the lock's election; returns the candidate."
+  "Joins the election that is based on this lock. Returns the candidate, a map for use with await-term!."
   [^DistributedLock lock]
   (let [candidate {:terms (LinkedBlockingQueue.), :withdrawn (promise)}]
     (assoc candidate :election (.elect lock (reify Leadership (lead [_ held] (lead! candidate held)))))))
@@ -31,8 +32,9 @@
   {:type :fail, :error error})
 
 (defn await-term!
-  "Waits for the candidate's next term as leader, and returns it. Withdraws the candidate and returns a failure on timeout,
-  on an interrupt, or when the promise `closed` is delivered."
+  "Waits until the candidate next becomes the leader, and returns an :ok result that describes the term; see lead!. Withdraws
+  the candidate and returns a :fail result if the wait times out, the thread is interrupted, or the promise `closed` is
+  delivered."
   [{:keys [^LinkedBlockingQueue terms] :as candidate} wait-ms closed]
   (try
     (loop [deadline (+ (System/nanoTime) (* 1000000 (long wait-ms)))]
@@ -47,8 +49,8 @@
       (withdraw! candidate :interrupted))))
 
 (defn resign!
-  "Calls (close! election) on another thread, and waits until closing has interrupted the leader's task. Then calls clean-up
-  while the task is still running, lets the task finish, and returns the result of clean-up."
+  "Ends a term as leader by calling (close! election) on another thread. Waits until that call has interrupted the leader's
+  task, calls clean-up while the task is still running, and then lets the task finish. Returns the result of clean-up."
   [{:keys [interrupted finished], {:keys [election withdrawn]} :candidate} close! clean-up]
   (let [closing (base/spawn! #(close! election))]
     (deref interrupted)

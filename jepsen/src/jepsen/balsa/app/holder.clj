@@ -14,7 +14,8 @@
 (def ^:private notification-timeout-ms 30000)
 
 (defn- connect!
-  "Creates the client. For the :election recipe, also records the fencing tokens that onChange reports."
+  "Creates the client. If the application runs an election, also records the fencing token of each leader that onChange
+  reports."
   [state]
   (let [{:keys [recipe resource]} @state
         client (base/connect @state)
@@ -34,8 +35,8 @@
   (connect! state))
 
 (defn- acquire!
-  "Acquires the recipe's lock, permit or leadership, waiting up to :wait-ms. Returns an :ok result with the :lease, or a
-  :fail result, or throws the client's exception."
+  "Acquires a lock, a permit or leadership, depending on the :recipe setting, and waits up to :wait-ms for it. Returns an :ok
+  result with the :lease, or a :fail result. Exceptions from the client are not caught."
   [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} {:keys [wait-ms read?]}]
   (let [ttl (Duration/ofMillis ttl-ms)
         wait (Duration/ofMillis wait-ms)
@@ -87,16 +88,16 @@
          (base/outcome #(hash-map :type :ok, :revision (guarded-write! client lease)))))
 
 (defn- unreported-loss?
-  "Returns whether the lease is lost without notification: lost() does not complete, or the leader's task is not
-  interrupted."
+  "Returns whether the lease has been lost, but the client failed to notify the application in time: either the future from
+  lost() did not complete, or the leader's task was not interrupted."
   [{:keys [^Lease lease interrupted]}]
   (and (not (.isAlive lease))
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
-  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. If the grant is leadership, :stay? only
-  ends the leader's task, so that the application remains a candidate. Without :stay?, a leader closes the election, and
-  makes a :last-write before its task returns."
+  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. A leader normally closes the election,
+  and makes one more write (:last-write) before its task returns. With :stay?, a leader instead only ends its task, and
+  remains a candidate."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}

@@ -1,22 +1,22 @@
 (ns jepsen.balsa.etcd.exclusion
-  "Checks the operations of jepsen.balsa.etcd.holders. No lease expires, so a client holds a lock from the response that
-  grants the lock until the start of the release."
+  "Checks the operations of jepsen.balsa.etcd.holders. Leases never expire in those workloads, so a client holds a lock from
+  the moment it receives the grant until it starts to release the lock."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
-  "For a conclusive run, at least this many holders must have retried their acquisition. At least this many must also have
-  repeated the call while holding the lock, and seen that repeated call fail."
+  "The minimum number of holders in each of two groups for a run to be conclusive: holders that had to retry their
+  acquisition, and holders that repeated the call while holding the lock and saw the repeated call fail."
   3)
 
 (defn- summary
-  "Returns the fields of a holder that the results show."
+  "Returns the fields of a holder's operation that are included in the results."
   [op]
   (select-keys op [:index :value :lease :abandoned :held]))
 
 (defn- may-have-waited?
-  "Returns whether one of the holder's attempts failed, and another operation on the same lock may have been in the queue
-  while the holder was acquiring it."
+  "Returns whether a failed attempt by this holder may have waited behind another client. This requires that at least one
+  attempt failed, and that another operation may have been in the lock's queue while the holder was acquiring the lock."
   [ops {:keys [abandoned held invoked] :as holder}]
   (and (seq abandoned)
        (some #(and (not= (:index holder) (:index %))
@@ -26,17 +26,18 @@
              ops)))
 
 (defn- exposed-in-etcd?
-  "Returns whether etcd 3.5 may have deleted the holder's key. etcd does so when a call is cancelled while it waits for
-  earlier keys, even if another call with the same lease has been granted the lock. The Lock call skips that wait if its key
-  is first in the queue, but the Campaign call never does."
+  "Returns whether a bug in etcd 3.5 may have deleted the holder's key. If a call is cancelled while it waits for earlier
+  keys in the queue, etcd deletes the call's key, even if another call with the same lease has been granted the lock. A Lock
+  call is affected only if its key is not first in the queue. A Campaign call always enters the wait, so it can be affected
+  at any position."
   [workload ops {:keys [abandoned held] :as holder}]
   (if (= "jetcd-election" workload)
     (or (seq abandoned) (pos? (:repeated held)))
     (may-have-waited? ops holder)))
 
 (defn- pairs
-  "Returns pairs of holders of the same lock: each holder with every later one that overlaps it, and with the first that
-  does not."
+  "Returns the pairs of holders to compare. Each holder is paired with every later holder of the same lock that overlaps it
+  in time, and with the first later holder that does not overlap it."
   [holders]
   (for [same-name (vals (group-by :value holders))
         [holder & later] (take-while seq (iterate rest (sort-by (comp :from :held) same-name)))

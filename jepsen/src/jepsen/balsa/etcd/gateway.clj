@@ -24,7 +24,8 @@
   (String. (.decode (Base64/getDecoder) base64) "UTF-8"))
 
 (defn- number
-  "Parses a 64-bit number, which the gateway writes as a string, and omits if it is 0."
+  "Parses a 64-bit number from a gateway response. The gateway encodes such numbers as strings and omits zeros, so nil is
+  parsed as 0."
   [text]
   (if text (parse-long text) 0))
 
@@ -55,7 +56,7 @@
                              :error (keyword (str/replace (or message (str "status " status)) #"\W+" "-"))})))))
 
 (defn- prefix-range
-  "Returns the range of the keys with an ASCII prefix, or of all keys."
+  "Returns the etcd key range for a prefix, which must be ASCII. An empty prefix selects all keys."
   [prefix]
   (if (empty? prefix)
     {:key (encode "\u0000"), :range_end (encode "\u0000")}
@@ -116,7 +117,8 @@
             {:revision (revision response), :items (map item (:kvs response))})))
 
 (defn server
-  "Returns a server function for jepsen.balsa.kv that makes its calls through the gateway."
+  "Returns a function that makes calls through the gateway at this URL. It can be passed as the `server` argument to the
+  functions of jepsen.balsa.kv."
   [url]
   (fn [call]
     (try
@@ -143,7 +145,8 @@
 
 (defn events
   "Converts an etcd watch response to events in the form of jepsen.balsa.stream. The last change of each revision in the
-  response is marked :whole, because an etcd client assumes that a response contains only complete revisions."
+  response is marked :whole (a point at which the watch may resume), because an etcd client assumes that a response contains
+  only complete revisions."
   [from-now? {:keys [created canceled compact_revision], changes :events, :as response}]
   (cond
     compact_revision [{:type "compacted"}]

@@ -20,13 +20,14 @@
 
 (def lock
   "Functions for the Lock service: :acquire and :release send requests, :revision returns the revision of a successful Lock
-  response, and :kept? asks the servers whether that lock is still held."
+  response, and :kept? checks with the servers whether the lock that the response granted is still held."
   {:acquire (fn [^Client client lock-name lease] (.lock (.getLockClient client) (jetcd/->bytes lock-name) lease))
    :release (fn [^Client client ^LockResponse grant] (.unlock (.getLockClient client) (.getKey grant)))
    :revision (fn [^LockResponse grant] (.getRevision (.getHeader grant)))
    :kept? (fn [servers ^LockResponse grant]
             (let [{:keys [result]} (jetcd/persist! servers #{} #(.get (.getKVClient ^Client %) (.getKey grant)))]
-              ;; A repeated call would recreate a deleted key at the end of the queue, so compare the create revision.
+              ;; Compares the create revision, because the key's existence proves nothing: if the key had been deleted, a
+              ;; repeated call would have recreated it at the end of the queue.
               (boolean (some #(<= (.getCreateRevision ^KeyValue %) (.getRevision (.getHeader grant)))
                              (.getKvs ^GetResponse result)))))})
 
@@ -52,15 +53,16 @@
         :else {:abandoned (conj abandoned error)}))))
 
 (defn- repeat-call!
-  "Switches to the next server, and repeats the request zero to two times. The deadlines are 2 to 20 ms, about the time of a
-  commit. Returns the number of failed calls."
+  "Switches to the next server, and repeats the request zero to two times. The deadlines are 2 to 20 ms, which is about as
+  long as a commit takes. Returns the number of failed calls."
   [servers request]
   (jetcd/next-server! servers)
   (count (filterv :error (repeatedly (random/below 3) #(jetcd/call! servers (random/between 2 20) request)))))
 
 (defn- hold!
-  "Holds a granted lock for a while, and releases it. Returns the interval (:from, :to), the grant's :revision, the number of
-  :repeated calls that failed, and whether the grant was :kept?."
+  "Holds a granted lock for a while, and releases it. Returns the interval in which the lock was held (:from, :to), the
+  grant's :revision, the number of repeated calls that failed (:repeated), and whether the servers still considered the lock
+  held just before its release (:kept?)."
   [{:keys [release revision kept?]} servers request {:keys [grant abandoned]}]
   (let [from (history/now)
         repeated (repeat-call! servers request)]

@@ -46,7 +46,8 @@
   (.build (builder test (:nodes test))))
 
 (defn servers
-  "Returns one client per server, with jetcd's retries disabled, for use by one thread. The first call goes to this node."
+  "Returns the `servers` argument for call!: one client per server, each with jetcd's retries disabled. Only one thread may
+  use the result. The first call goes to the given node."
   [{:keys [nodes] :as test} node]
   (let [deadline (atom deadline-ms)
         interceptor (reify ClientInterceptor
@@ -61,13 +62,13 @@
   (run! Client/.close clients))
 
 (defn next-server!
-  "Sends the following calls to another server."
+  "Switches to the next server for all subsequent calls."
   [{:keys [clients current]}]
   (swap! current #(mod (inc %) (count clients))))
 
 (defn error
-  "Returns a keyword that names a failure. It is derived from etcd's error message if there is one, otherwise from the gRPC
-  status, or from the exception's class if the status is UNKNOWN."
+  "Returns a keyword that names a failure. The keyword is derived from etcd's error message if there is such a message, and
+  otherwise from the gRPC status. If that status is UNKNOWN, the exception's class name is used instead."
   [^Throwable failure]
   (let [cause (last (take-while some? (iterate ex-cause failure)))
         code (str (if (instance? EtcdException cause)

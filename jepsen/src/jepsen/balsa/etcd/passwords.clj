@@ -1,5 +1,5 @@
 (ns jepsen.balsa.etcd.passwords
-  "The jetcd lock workload with password authentication, whose tokens expire within seconds. Each thread also holds a
+  "The jetcd lock workload with password authentication and with tokens that expire within seconds. Each thread also holds a
   dedicated lock for the whole run, with a client that only renews the lease. jetcd never re-authenticates that client's
   keep-alive stream, so the servers must accept renewals with an expired token."
   (:require [jepsen.balsa.checker :as checker]
@@ -24,7 +24,7 @@
   60)
 
 (defn- add-user!
-  "Creates the user, unless another thread has."
+  "Creates the user, unless another thread has already done so."
   [{:keys [etcd-url user-added?] :as test}]
   (locking user-added?
     (when-not @user-added?
@@ -34,8 +34,8 @@
       (reset! user-added? true))))
 
 (defn- keep-lock!
-  "Acquires a lock and starts renewing its lease with a separate client. In the result, the :renewal atom holds a promise
-  that is delivered by each successful renewal."
+  "Acquires a lock and starts renewing its lease with a separate client. The result includes the atom :renewal. Each
+  successful renewal delivers the promise that this atom holds at the time."
   [test servers]
   (let [result! #(:result (jetcd/persist! servers #{} %))
         lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))
@@ -43,7 +43,8 @@
         renewer (jetcd/default-client test)
         renewal (atom (promise))
         errors (atom [])]
-    ;; Authenticate now, because jetcd abandons a lease whose first renewal takes five seconds.
+    ;; Authenticates with a read before renewing, because jetcd abandons a lease if its first renewal takes five seconds or
+    ;; more.
     @(.get (.getKVClient renewer) (.getKey ^LockResponse grant))
     (.keepAlive (.getLeaseClient renewer) lease
                 (reify StreamObserver
@@ -78,7 +79,8 @@
     (client/close! holder)))
 
 (defn checker
-  "Checks that every long-held lock is still held and renewed at the end."
+  "Checks that, at the end of the run, each thread still holds its dedicated lock, and the lock's lease is still being
+  renewed."
   [_test history]
   (let [locks (keep #(when (= :inspect (:f %)) (:value %)) (history/completions history))]
     (checker/verdict (seq locks)

@@ -15,7 +15,8 @@
         peer-url #(str "http://" (net/dialled net % %))
         client-urls (str/join "," (map #(str "http://" host ":" %) [http (etcd-ports node)]))]
     (ServerProcess. node http
-                    ;; ServerProcess passes Balsa's subcommand as the first argument. The shell removes it for etcd.
+                    ;; ServerProcess passes Balsa's subcommand as the first argument. etcd has no such subcommand, so `shift`
+                    ;; drops it.
                     (net/command net node ["sh" "-c" "shift; exec \"$0\" \"$@\"" etcd])
                     ["--name" node
                      "--data-dir" (str (launch/data-dir test node))
@@ -27,12 +28,12 @@
                     (.toPath (io/file dir (str node ".log"))))))
 
 (defn- status
-  "Returns the :role and :term of the etcd at this URL; nil if it does not serve requests."
+  "Returns the :role and :term of the etcd server at this URL, or nil if the server responds without a status."
   [url]
   (let [{:keys [header leader raftTerm]} (:body (kv/exchange! "POST" (str url "/v3/maintenance/status") {:body "{}"}))]
     (when raftTerm
       {:role (if (= leader (:member_id header)) "leader" "follower"), :term (parse-long raftTerm)})))
 
 (def system
-  "Overrides the defaults of jepsen.balsa.db."
+  "Test settings that make jepsen.balsa.db start and query etcd instead of Balsa."
   {:launch server, :status status, :probe-server gateway/server})

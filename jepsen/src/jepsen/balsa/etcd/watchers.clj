@@ -29,7 +29,8 @@
       [:event (.getModRevision item) (jetcd/->text (.getValue item))])))
 
 (defn- watch!
-  "Watches the workload's keys from the first revision on, and appends to the log."
+  "Watches the workload's keys from the first revision on, and appends everything that the listener receives to the atom
+  `log`."
   [^Client client log]
   (.watch (.getWatchClient client)
           (jetcd/->bytes "w/")
@@ -51,8 +52,8 @@
   (.getRevision (.getHeader response)))
 
 (defn- catch-up!
-  "Writes a key, and waits until the log has that event, the watch has ended, or catch-up-ms-max has elapsed. Returns the
-  write's revision."
+  "Writes a key, and waits until the watcher's log contains the event for that write, the watch has ended, or catch-up-ms-max
+  has elapsed. Returns the write's revision."
   [servers log]
   (let [wanted (revision (:result (jetcd/persist! servers #{} (put "marker"))))
         end (+ (System/currentTimeMillis) catch-up-ms-max)
@@ -91,8 +92,8 @@
     (jetcd/close! servers)))
 
 (defn- skipped
-  "Returns the revisions to which jetcd itself may have skipped ahead. jetcd resumes from the revision of the latest :created
-  response, even if the stream broke before the older events arrived."
+  "Returns the revisions to which the watch may have skipped ahead because of a bug in jetcd. After a stream breaks, jetcd
+  resumes from the revision of the latest :created response, even if events before that revision have not arrived yet."
   [log]
   (for [[[kind at] [next-kind]] (partition 2 1 log)
         :when (= [:created :error] [kind next-kind])]
@@ -120,7 +121,7 @@
 
 (defn checker
   "Checks that no watch ends, and that each receives every write once and in order, except for events that jetcd itself
-  skips. If the faults include :kill-all, :quorum or :restart, a valid result also requires that a watch was resumed."
+  skips. If the faults include :kill-all, :quorum or :restart, the result is valid only if at least one watch was resumed."
   [{:keys [faults]} history]
   (let [ops (filter #(= :ok (:type %)) (history/completions history))
         polls (group-by :watcher (filter :watcher ops))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.etcd.workloads
-  "The workloads of the etcd port, through jetcd or the JSON gateway. A client of the gateway stays with one server, which
-  never redirects it, so most requests go to followers."
+  "The workloads that use Balsa's etcd port, through jetcd or the JSON gateway. A gateway client sends all of its requests to
+  one server, and is never redirected, so most requests go to followers."
   (:require [jepsen.balsa.etcd.gateway :as gateway]
             [jepsen.balsa.etcd.holders :as holders]
             [jepsen.balsa.etcd.passwords :as passwords]
@@ -30,7 +30,8 @@
    :ttl-ms 2000})
 
 (defn- with-ports
-  "Returns the workload with an etcd port on each server, or with the real etcd if the options name one."
+  "Wraps a workload function to allocate an etcd API port for each node. With --etcd, the workload runs against that etcd
+  executable instead of Balsa."
   [workload]
   (fn [{:keys [etcd nodes] :as opts}]
     (merge (workload opts)
@@ -69,12 +70,12 @@
     {:anomalies [:lock-lost], :time-limit 20}]])
 
 (def ^:private careless-cleanup
-  "The patch for a planted bug: a cancelled Lock or Campaign call deletes its queue key even if an earlier call created that
-  key. The key survives only if a later call has written it again."
+  "The patch for a planted bug: a cancelled Lock or Campaign call deletes its queue key even if the key was created by an
+  earlier call, which may still be using it. The key survives only if a later call has written it again."
   [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches
-  "The patches for these controls, by bug name."
+  "The patches for the planted bugs in `controls`, by bug name."
   {"the etcd port serves a linearizable Range as a stale read"
    [["etcd/kv/KvService.java"
      "request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE"

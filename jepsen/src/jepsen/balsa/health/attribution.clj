@@ -6,8 +6,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private detection-time
-  "The time allowed for detecting a fault. It starts at a period's first successful write, because only writes reveal a disk
-  fault."
+  "The time that the servers are allowed for detecting a fault. It is measured from the first successful write in a period
+  (see jepsen.balsa.health.periods), because only writes reveal a disk fault."
   (* 5 periods/second-nanos))
 
 (def ^:private wrong-time-max (* 5 periods/second-nanos))
@@ -21,14 +21,14 @@
    :hung-disk #{"stuck"}})
 
 (def ^:private health-without-fault
-  "The acceptable health of a server without a fault. On an overloaded machine, any server can be slow, lag, or miss the
-  deadline of a health check."
+  "The health values that may be reported for a server that has no injected fault. On an overloaded machine, any server can
+  be slow, lag, or miss the deadline of a health check."
   #{"up" "slow" "behind" "unknown"})
 
 (defn- expectations
-  "Returns a map from each node to the health values that the `observers`, the servers of the healthy majorities, may report
-  for it. Returns nil while a server is starting, and during a partial partition, because the correct health then depends on
-  timing or on the current leader."
+  "Returns a map from each node to the health values that may be reported for it. The reports come from the `observers`,
+  which are the servers that belong to a healthy majority. Returns nil while a server is starting, and during a partial
+  partition, because the correct health then depends on timing or on the current leader."
   [{:keys [cuts faults]} observers]
   (let [isolated (set (filter (fn [node] (every? #(and (cuts [node %]) (cuts [% node])) observers)) (keys faults)))
         complete (set (for [a isolated, b (remove isolated (keys faults)), cut [[a b] [b a]]] cut))]
@@ -38,14 +38,16 @@
                  [node (if (seq causes) (set (mapcat health-by-fault causes)) health-without-fault)])))))
 
 (defn- lasting?
-  "Returns whether these consecutive reports are numerous enough, and span enough time, to be a violation if all are wrong."
+  "Returns whether a sequence of consecutive reports is long enough, in both number and duration, to count as a violation if
+  all of the reports are wrong."
   [reports]
   (and (<= reports-min (count reports))
        (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
 
 (defn- with-evidence
-  "Adds the :expected health values to a period, and the :series of health reports to check, one per server of a healthy
-  majority. Returns nil if the expected health is uncertain, no write succeeded, or no server sent enough reports."
+  "Returns the period with two additions: :expected has the acceptable health values for each node, and :series has a
+  sequence of health reports for each server in a healthy majority. Returns nil if the period cannot be checked, because the
+  expected health is uncertain, no write succeeded, or no server sent enough reports."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))
@@ -58,7 +60,8 @@
           (assoc period :expected expected :series series))))))
 
 (defn- misattributions
-  "Returns each lasting sequence of wrong reports by one observer about one server."
+  "Returns the period's violations. A violation is a sequence of wrong reports by one server about one member that is long
+  enough to satisfy lasting?."
   [{:keys [expected faults series]}]
   (for [reports series
         [node acceptable] expected
@@ -72,7 +75,7 @@
 
 (defn checker
   "Returns an invalid result if a server kept reporting the wrong health for a member; see lasting?. Otherwise, returns
-  :unknown if one of the test's kinds of disk fault occurred in no period that could be checked."
+  :unknown unless each kind of disk fault in the test was active in at least one period that could be checked."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))

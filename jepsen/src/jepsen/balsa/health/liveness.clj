@@ -1,5 +1,6 @@
 (ns jepsen.balsa.health.liveness
-  "Checks that writes succeed while a healthy majority exists: one whose servers have no fault and can all reach each other."
+  "Checks that writes succeed while a healthy majority exists. A majority is healthy if its servers have no fault and can all
+  reach each other."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.health.periods :as periods]))
@@ -9,7 +10,7 @@
   (* 10 periods/second-nanos))
 
 (defn- too-long?
-  "Returns whether an outage of this span would be a violation."
+  "Returns whether the time span is longer than the longest acceptable outage."
   [{:keys [start end]}]
   (< outage-max (- end start)))
 
@@ -43,7 +44,7 @@
 
 (defn checker
   "Returns an invalid result if no probe succeeded for longer than outage-max although a majority was healthy. Otherwise,
-  returns :unknown if one of the test's kinds of disk fault occurred in no period that could be checked."
+  returns :unknown unless each kind of disk fault in the test was active in at least one period that could be checked."
   [test history]
   (let [probes (periods/probes history)
         all (periods/periods test history)

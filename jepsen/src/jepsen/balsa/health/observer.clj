@@ -1,6 +1,6 @@
 (ns jepsen.balsa.health.observer
-  "Records what the checkers need beyond the clients' operations: the true state of the servers, the health that they
-  report, their leaders, and stalls of the machine."
+  "Records what the checkers need beyond the clients' operations: the true state of the servers, the health that they report,
+  leader changes, and stalls of the machine that runs the test."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [jepsen.balsa.db :as db]
@@ -20,8 +20,8 @@
 (def ^:private stall-ms 1000)
 
 (def ^:private ^HttpClient http
-  "A separate HTTP client for health reports. A server moves a connection that has carried a write to its Raft thread, which
-  a hung disk can block."
+  "A separate HTTP client for health reports, so that they never share a connection with writes. Once a connection has
+  carried a write, the server handles that connection on its Raft thread, which a hung disk can block."
   (-> (HttpClient/newBuilder) (.version HttpClient$Version/HTTP_1_1) .build))
 
 (defn- servers
@@ -39,8 +39,8 @@
                                 disk-fault (conj disk-fault))}]))))
 
 (defn record-with-servers!
-  "Records an operation with the state of the :servers. Holds the history's lock, so that no fault can begin between reading
-  that state and recording it."
+  "Records an operation, with the current state of the servers added as :servers. Holds the history's lock, so that no fault
+  can begin between reading that state and recording it."
   [{:keys [history] :as test} op]
   (locking history
     (history/record! history (assoc op :servers (servers test)))))
@@ -61,7 +61,8 @@
 (def ^:private observation {:process :observer, :type :info})
 
 (defn- served-batches
-  "Returns how many batches a node has served since its start, or nil if none or its metrics are unavailable."
+  "Returns how many batches a node has served since it started. Returns nil if the node has served no batch, or if its
+  metrics are unavailable."
   [test node]
   (some->> (stream/lines (str (db/url test node) "/metrics") {} {:ms 500, :lines-max Long/MAX_VALUE})
            (keep #(second (re-matches #"balsa_http_requests_seconds_count\{.*\"/v1/batch\",status=\"200\"\} (\d+)" %)))
@@ -69,7 +70,8 @@
            parse-long))
 
 (defn- poll!
-  "Records a node's health reports until the run ends, and also its number of batches if the test has :count-batches?."
+  "Records a node's health reports until the run ends. If the test has :count-batches?, also records how many batches the
+  node has served."
   [{:keys [count-batches? history] :as test} node running?]
   (while (running?)
     (let [pid (when (db/alive? test node) (.pid (db/process test node)))]
@@ -80,7 +82,8 @@
     (Thread/sleep (long report-interval-ms))))
 
 (defn- record-leader!
-  "Records the node of this leader status if its term is later than `known-term`. Returns the later of the two terms."
+  "Takes a leader's status, and records that leader in the history if its term is higher than `known-term`. Returns the
+  higher of the two terms."
   [{:keys [history]} known-term {:keys [node term]}]
   (if (and term (< known-term term))
     (:leader-term (history/record! history (assoc observation :f :leader :node node :leader-term term)))
@@ -97,8 +100,8 @@
           (recur (record-leader! test term (db/leader-status test))))))))
 
 (defn- detect-stalls!
-  "Detects stalls of the machine: repeatedly sleeps and flushes a file, and records when that takes too long. The servers
-  share this CPU and disk."
+  "Detects stalls of the machine, which also affect the servers, because they share its CPU and disk. Repeatedly sleeps and
+  flushes a file, and records each iteration that takes too long."
   [{:keys [dir history]} running?]
   (with-open [out (FileOutputStream. (io/file dir "data" "stall-detector"))]
     (loop [since (history/now)]

@@ -15,12 +15,12 @@
 
 (def ^:private simple-steps
   "The nemesis operations whose effect is fully described by the state of the servers and links after them. A rolling
-  restart, for example, is not one of them: the servers that it stops are running again when it completes."
+  restart, for example, is excluded: it stops servers, but they are running again by the time the restart completes."
   #{:kill :start :pause :resume :start-partition :stop-partition :turn-clocks :correct-clocks :transfer-leadership
     :slow-down-disks :speed-up-disks :hang-disks :release-disks})
 
 (defn- after-step
-  "Returns the cluster state after the record that begins or completes a nemesis operation."
+  "Returns the cluster state, updated with a history record that marks the start or the completion of a nemesis operation."
   [state {:keys [f done? error proof servers value]}]
   (if done?
     (cond-> (-> state (update :steps dec) (assoc :servers servers))
@@ -52,10 +52,10 @@
                            machine-stall))))
 
 (defn- certain?
-  "Returns whether the cluster's state is known well enough to check. It is not while a nemesis operation is in progress, the
-  machine stalls, links are slow, or a node is being replaced or repaired, nor after a server or a nemesis operation has
-  failed. It is also not during a proxy partition in a test in which servers rejoin, because those servers bypass the
-  proxies."
+  "Returns whether the cluster's state is known well enough to check. Returns a falsy value during a nemesis operation or a
+  machine stall, while links are slow, while a node is being replaced or repaired, and after a server or a nemesis operation
+  has failed. The same applies during a proxy partition in a test with the :member or :wipe fault, because rejoining servers
+  bypass the proxies."
   [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
   (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
@@ -66,7 +66,8 @@
   (remove #(= :never-ended (:error %)) (history/completions (filter #(= :probe (:f %)) history))))
 
 (defn periods
-  "Returns the periods, up to the start of the last probe. There are none if a server has failed."
+  "Returns the periods of the history, up to the start of the last probe. Returns no periods if a server has crashed or
+  logged an error."
   [test history]
   (let [last-probe (reduce max 0 (for [{:keys [f type time]} history :when (and (= :probe f) (= :invoke type))] time))
         changes (take-while #(< (:time %) last-probe) (events history))
@@ -89,8 +90,8 @@
        set))
 
 (defn coverage
-  "Returns, as :by-fault, the number of checked periods in which each fault was active. :not-judged lists those of the test's
-  disk faults that were active in none."
+  "Summarizes which faults the checked periods cover. In the result, :by-fault maps each fault to the number of those periods
+  in which it was active. :not-judged lists the test's disk faults that were not active in any of those periods."
   [test judged]
   (let [by-fault (frequencies (mapcat (fn [{:keys [cuts faults]}]
                                         (into (if (seq cuts) #{:partition} #{}) cat (vals faults)))
@@ -100,6 +101,6 @@
       (seq missing) (assoc :not-judged (vec missing)))))
 
 (defn describe
-  "Returns a time span in milliseconds, for the results."
+  "Converts a time span to its start and its duration in milliseconds, for display in the results."
   [start end]
   {:from-ms (quot start 1000000), :for-ms (quot (- end start) 1000000)})

@@ -23,7 +23,7 @@
 
 (defn- some-pages
   "Returns the offsets of a random quarter of a file's pages, excluding the meta pages. Many pages are unused, so corrupting
-  only one would often have no effect."
+  a single page would often have no effect."
   [length]
   (let [pages (range (* meta-pages page-bytes) length page-bytes)]
     (take (inc (quot (count pages) 4)) (random/shuffled pages))))
@@ -47,7 +47,7 @@
                         (.write content (int (bit-flip old (random/below 8)))))))))
 
 (defn- quarantined
-  "Returns the stores that the node has quarantined."
+  "Returns the directories into which the node has moved its corrupt stores."
   [test node]
   (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
 

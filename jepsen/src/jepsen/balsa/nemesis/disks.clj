@@ -6,14 +6,16 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private delays-ms
-  "The flush delays. All exceed 100 ms, the delay from which Balsa reports a server as slow even if the others are as slow."
+  "The flush delays. All exceed 100 ms, the threshold at which Balsa reports a server as slow even if the other servers are
+  equally slow."
   [400 250 150])
 
 (def ^:private proof-attempts 40)
 
 (defn- targets
-  "Returns the nodes to impair. A :lasting fault affects one node, alternating between the leader and a random follower. A
-  short fault affects either all nodes or those that nemesis/targets picks."
+  "Returns the nodes whose disks to impair. A fault that is marked :lasting (see jepsen.balsa.schedule) affects one node,
+  alternating between the leader and a random follower. Any other fault affects either all nodes or the nodes that
+  nemesis/targets picks."
   [{:keys [nodes] :as test} {:keys [lasting]}]
   (if lasting
     (let [leader (or (db/leader-soon test) (first nodes))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.nemesis.lag
-  "A fault that gives an outdated server the best chance to be elected: a follower is down during some writes, and is then
-  the first to start after all servers were killed. The other servers forget which entries were committed since their last
-  checkpoint, so only Raft's election restriction protects those entries."
+  "A fault that gives a server with an outdated log the best chance to be elected. A follower is killed and misses some
+  writes. Then all other servers are killed, and the follower is restarted first. The other servers forget which entries were
+  committed since their last checkpoint, so only Raft's election restriction protects those entries."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))

@@ -18,9 +18,9 @@
          (every? #(and (= "voter" (:role %)) (<= index (:matchIndex % 0))) members))))
 
 (defn becomes-whole?
-  "Returns whether, within 15 s, every node is a voter and has caught up with the leader's current log. Only then is it safe
-  for a node to lose its disk. The wait allows for a server that is still starting. Returns nil immediately if there is no
-  leader, or if another node is being replaced or repaired."
+  "Waits up to 15 s until every node is a voter and has caught up with the leader's current log, and returns whether that
+  happened. Only then is it safe for a node to lose its disk. The wait gives a server that is still starting time to catch
+  up. Returns nil immediately if there is no leader, or if a node is being replaced or repaired."
   [test]
   (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
@@ -42,8 +42,8 @@
                   {node :votes-again}))))
 
 (defn- removed?
-  "Returns whether the node's removal is known to be committed: the leader does not list the node, and then commits its
-  current log without a change of term."
+  "Returns whether the node's removal is known to be committed. This is the case if the leader no longer lists the node as a
+  member, and then commits all entries in its log while the term stays the same."
   [test node]
   (let [{:keys [term]} (db/leader-status test)
         members (db/members test)]
@@ -63,7 +63,7 @@
 
 (defn- begin-replacement!
   "Marks the node as :away, so that no other fault restarts it. Also sets :replacing?, so that no other node loses its disk
-  until this one is a voter again."
+  until this node is a voter again."
   [{:keys [db]} reason node disk]
   (reset! (:replacing? db) true)
   (swap! (:away db) assoc reason [node disk]))

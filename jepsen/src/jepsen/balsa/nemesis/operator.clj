@@ -1,5 +1,6 @@
 (ns jepsen.balsa.nemesis.operator
-  "Routine operator tasks (backup and compaction), which run concurrently with all faults and often fail because of them."
+  "Routine operator tasks: backup and compaction. They run concurrently with all other faults, which often make the tasks
+  fail."
   (:require [jepsen.balsa.backup :as backup]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
@@ -10,7 +11,7 @@
 
 (defn- at-any-node
   "Returns the nemesis operation with an :await function that calls f with a random node's URL. The result of f becomes the
-  operation's :proof. If a request of f fails, the operation has no proof."
+  operation's :proof. If a request that f makes fails, the operation has no proof."
   [test op f]
   (let [node (random/one-of (:nodes test))]
     (assoc op :value node :await #(try

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.nemesis.power
-  "Power cuts, in which disks lose everything that was not flushed. Each of the two faults alternates between all servers and
-  a random subset, starting with all servers."
+  "Power cuts, in which disks lose everything that was not flushed. Implements the faults :power and :power-held; the latter
+  blocks some disks' flushes before the cut. Each fault alternates between affecting all servers and a random subset,
+  starting with all servers."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
@@ -9,18 +10,18 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private stall-ms
-  "The flush delay that is applied before a disk is blocked. After such slow flushes, a server flushes in the background, and
-  so keeps running while a later flush is blocked."
+  "The flush delay that is applied before a disk is blocked. Slow flushes make a server switch to flushing on a background
+  thread, so the server keeps running when a later flush blocks."
   60)
 
 (defn- some-of
-  "Returns a random subset of the nodes that is not empty."
+  "Returns a random, non-empty subset of the nodes."
   [nodes]
   (vec (sort (take (random/between 1 (count nodes)) (random/shuffled nodes)))))
 
 (defn- cut!
-  "Cuts the power of the nodes' disks, kills the servers, and restores the disks. Returns the nodes whose disks are
-  confirmed to have failed."
+  "Cuts the power to the nodes' disks, kills the servers, and restores the disks. Returns the nodes whose disks are confirmed
+  to have failed."
   [test nodes]
   (let [disks (select-keys (:disks test) nodes)
         ;; Unlike in a real power cut, the servers keep running briefly after their disks fail.
@@ -46,8 +47,9 @@
   (Thread/sleep (long (random/between 100 400)))
   (filterv #(flushes/blocked? (.pid (db/process test %))) nodes))
 
-;; Even rounds test the worst case: the blocked disks belong to a majority that includes the leader, and that majority
-;; restarts first. Its servers have lost every write that they received while blocked, so none may have been acknowledged.
+;; Even-numbered rounds test the worst case: the blocked disks belong to a majority that includes the leader, and that
+;; majority restarts first. Its servers lose every write that they received while their disks were blocked, so the cluster
+;; must not have acknowledged any of those writes.
 (defmethod nemesis/invoke! :cut-power-of-held-disks [{:keys [nodes] :as test} {:keys [round] :as op}]
   (if-let [leader (db/leader-soon test)]
     (let [majority (vec (take (inc (quot (count nodes) 2)) (cons leader (random/shuffled (remove #{leader} nodes)))))

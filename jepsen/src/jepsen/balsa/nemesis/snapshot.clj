@@ -8,7 +8,8 @@
 (def ^:private timeout-ms 120000)
 
 (defn- within-timeout
-  "Polls (f) until it returns a truthy value, and returns that. Returns nil on timeout, which another fault can cause."
+  "Polls (f) until it returns a truthy value, and returns that value. Returns nil on timeout instead of throwing, because a
+  concurrent fault can cause the timeout."
   [f]
   (let [deadline (+ (System/currentTimeMillis) timeout-ms)]
     (loop []

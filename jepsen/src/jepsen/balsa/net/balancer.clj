@@ -7,7 +7,7 @@
 (def ^:private connect-timeout-ms 2000)
 
 (defn- spawn!
-  "Runs f on a daemon thread, until it returns or its socket is closed."
+  "Runs f on a new daemon thread. Ignores an IOException from f, which indicates that a socket was closed."
   [f]
   (doto (Thread. ^Runnable #(try (f) (catch IOException _closed nil)) "balancer")
     (.setDaemon true)
@@ -76,23 +76,23 @@
 
 (defn lose-responses!
   "Sets the probability with which the balancer closes a connection instead of forwarding a chunk of response data. Returns
-  how often it has done so."
+  the total number of connections that the balancer has closed in this way."
   [{:keys [loss lost]} share]
   (reset! loss share)
   @lost)
 
 (defn cut!
-  "Holds back all traffic. Connections stay open."
+  "Starts a partition: stops forwarding traffic, but keeps the connections open."
   [{:keys [healed]}]
   (reset! healed (promise)))
 
 (defn heal!
-  "Ends a cut, and delivers what was held back."
+  "Ends a partition, and forwards the traffic that was held back."
   [{:keys [healed]}]
   (deliver @healed true))
 
 (defn restart!
-  "Ends a cut by closing all connections. What was held back is lost."
+  "Ends a partition by closing all connections. The traffic that was held back is lost."
   [{:keys [sockets] :as balancer}]
   (disconnect! balancer @sockets)
   (heal! balancer))

@@ -6,7 +6,7 @@
             [jepsen.balsa.net :as net]))
 
 (defn- run-in-shell!
-  "Runs a command line; throws when it fails."
+  "Runs a command line, and returns its output. Throws if the command fails."
   [& words]
   (let [line (str/join " " words)
         {:keys [exit out err]} (shell/sh "sh" "-c" line)]
@@ -31,7 +31,8 @@
   (dialled [_ _ to]
     (let [{:keys [host raft]} (addresses to)]
       (str host ":" raft)))
-  ;; Avoids `ip netns exec`, whose copy of the mounts would prevent restoring the other servers' disks after a power cut.
+  ;; Uses nsenter, because `ip netns exec` copies the mount table. That copy would keep the other servers' disks mounted, so
+  ;; they could not be restored after a power cut.
   (command [_ node command] (concat ["nsenter" (str "--net=/run/netns/" node)] command))
 
   ;; Drops packets at the receiver, because dropping them at the sender would report an error to the sender.
@@ -45,7 +46,8 @@
   (delay! [_ _] (throw (ex-info "links are slow by proxies only: leave --net away" {})))
   (delayed [_] 0)
   (close! [_]
-    ;; The kernel destroys a namespace asynchronously, so its link could still exist when the next test creates it.
+    ;; Deletes each link explicitly. The kernel destroys a namespace asynchronously, so the link could otherwise still exist
+    ;; when the next test tries to create it.
     (run! #(run-in-shell! "ip link delete" (str "to-" %) "&& ip netns delete" %) (keys addresses))
     (run-in-shell! "ip link delete bridge && umount /run/netns")))
 

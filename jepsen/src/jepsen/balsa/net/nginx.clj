@@ -1,6 +1,6 @@
 (ns jepsen.balsa.net.nginx
-  "nginx with its default settings, between all clients and the servers. If a server dies before it responds to a PUT or
-  DELETE, nginx sends the request to the next one."
+  "Runs nginx with its default settings as a proxy between all clients and the servers. If a server dies before it responds
+  to a PUT or DELETE, nginx resends the request to the next server."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.db :as db])
@@ -31,7 +31,7 @@
     (Thread/sleep 20)))
 
 (defn with-nginx
-  "Starts nginx, calls f with the test and its :nginx-url, stops nginx, and returns the result of f. The logs of nginx stay
+  "Starts nginx, calls f on the test with :nginx-url added, stops nginx, and returns the result of f. The logs of nginx stay
   in the run's directory."
   [{:keys [dir] :as test} f]
   (let [prefix (io/file dir "nginx")

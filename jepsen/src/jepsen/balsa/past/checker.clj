@@ -5,9 +5,9 @@
     :read    {:key \"a\", :revision 15, :found [12 \"7\"]}                           a version is [revision value]
     :replay  {:from 10, :before {key version}, :to 15, :after {key version}, :changes [[revision key value previous]]}
 
-  A replay lists all keys at two revisions, and watches the changes in between. One with a :node covers the complete history
-  at that server. The acknowledged writes and all observed versions form one timeline per key, with which every read must
-  agree. A write with an unknown outcome is part of the timeline only if it was observed."
+  A replay lists all keys at two revisions, and watches the changes in between. A replay that has a :node reads the complete
+  history from that server. The acknowledged writes and all observed versions form one timeline per key, with which every
+  read must agree. A write with an unknown outcome is part of the timeline only if it was observed."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
@@ -26,8 +26,9 @@
     [revision key (writes key)]))
 
 (defn- observations
-  "Returns the state of a key at a revision, as a map of :key, :revision and :found, for each read and for each key of each
-  listing. A key in `keys-written` that a listing lacks has nil as :found."
+  "Returns every observed state of a key, as a map of :key, :revision and :found. Each read yields one observation, and each
+  listing yields one observation per key. If a key in `keys-written` is missing from a listing, its observation has nil as
+  :found."
   [ops keys-written]
   (concat (values-of ops :read)
           (for [{:keys [from before to after index]} (values-of ops :replay)
@@ -46,9 +47,9 @@
   (reduce (fn [all [revision key value]] (update all key (fnil assoc (sorted-map)) revision value)) {} changes))
 
 (defn- wrong-read
-  "Returns the observation with the :expected version if it disagrees with the key's timeline, and otherwise nil. All changes
-  are known up to the revision `complete-to`. After that, a key may also be missing because of a delete with an unknown
-  outcome."
+  "Compares an observation with its key's timeline. Returns nil if they agree, and otherwise the observation with the
+  :expected version added. The timeline is complete up to the revision `complete-to`. At later revisions, a key may also be
+  missing because of a delete with an unknown outcome."
   [timelines unknown complete-to {:keys [key revision found] :as observation}]
   (let [[at value] (first (rsubseq (timelines key (sorted-map)) <= revision))
         expected (when value [at value])]
@@ -85,22 +86,22 @@
 
 (defn- lost?
   "Returns whether an operation was rejected because its revision was unavailable. This is an anomaly, because the workload
-  reads only revisions that exist, and stays within the history's limits. Only a stale read may report that history is off,
-  because its server may not yet have applied the command that turned history on."
+  reads only revisions that exist, and stays within the history's limits. A rejection because history is off also counts,
+  except for a stale read, whose server may not yet have applied the command that turned history on."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))
 
 (defn enough
-  "Returns :unknown until enough changes were replayed."
+  "Returns :unknown until enough changes have been replayed."
   [_test history]
   (let [replayed (transduce (map (comp count :changes)) + (values-of history :replay))]
     {:valid? (if (<= replayed-min replayed) true :unknown)
      :changes-replayed replayed}))
 
 (defn check
-  "Checks a history, which may be incomplete. Without anomalies, the result is :unknown until enough changes were replayed
-  and the complete history was replayed from every server."
+  "Checks a history, which may be incomplete. Without anomalies, the result is :unknown until enough changes have been
+  replayed, and the store's complete history has been replayed from every server."
   [{:keys [nodes] :as test} history]
   (let [ops (history/completions history)
         replays (values-of ops :replay)

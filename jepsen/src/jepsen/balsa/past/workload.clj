@@ -1,7 +1,7 @@
 (ns jepsen.balsa.past.workload
-  "The workload `history`: with history on, clients write keys, read them at past revisions, and replay the changes between
-  two listings. Until the final phase, each page of a listing and each connection of a watch goes to a random server. Some
-  values are large, because history stores those differently."
+  "The `history` workload tests the store's history of past revisions. Clients write keys, read them at past revisions, and
+  replay the changes between two listings. Until the final phase, each page of a listing and each connection of a watch goes
+  to a random server. Some values are large, because the history stores large values differently."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -16,12 +16,15 @@
 (def ^:private prefix "h/")
 (def ^:private key-count 12)
 (def ^:private page-size 4)
-(def ^:private span-max "Limits the length of old replays, and the age of recent reads and replays, in revisions." 100)
+(def ^:private span-max
+  "Two limits, in revisions: how far a replay from an old revision may extend, and how far behind the newest revision a
+  recent read or replay may start."
+  100)
 (def ^:private setup-attempts 1800)
 
 (defn pad
-  "Returns the text to store for a value, which is a number as a string. To create large values, a multiple of four is
-  repeated until the text has about 1, 2 or 3 KiB. Other values are unchanged."
+  "Returns the text to store for a value, which is a decimal number in a string. If the number is a multiple of four, the
+  string is repeated to form a large value of about 1, 2 or 3 KiB. Other values are returned unchanged."
   [value]
   (let [number (some-> value parse-long)]
     (if (and number (zero? (mod number 4)))
@@ -29,7 +32,8 @@
       value)))
 
 (defn unpad
-  "Reverses `pad`. Returns [:corrupt text], which equals no written value, for a text that `pad` would not have produced."
+  "Reverses `pad`. If `pad` could not have produced the text, returns [:corrupt text], which is not equal to any written
+  value."
   [text]
   (when text
     (let [[value] (str/split text #" " 2)]
@@ -108,7 +112,8 @@
     (assoc request :to to, :before before, :after after, :changes (changes-between next-server from to))))
 
 (defn- write!
-  "Sets the keys to their values at one revision; nil deletes. Returns the :revision and the keys that :changed."
+  "Writes a map of keys to values atomically; a nil value deletes the key. Returns the write's :revision and the :changed
+  keys."
   [server writes]
   (let [[[key value] & others] (seq writes)]
     (cond
@@ -141,8 +146,8 @@
         :replay (ok (replay next-server value))))))
 
 (defn- generator
-  "Returns a generator of writes with unique values, and of reads and replays at recent and old revisions that are known to
-  exist."
+  "Returns a generator of writes, reads and replays. Each written value is unique. Reads and replays use both recent and old
+  revisions, but only revisions that are known to exist."
   [known]
   (let [values (atom 0)
         some-key #(str prefix (random/below key-count))

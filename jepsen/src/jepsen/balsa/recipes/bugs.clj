@@ -1,10 +1,10 @@
 (ns jepsen.balsa.recipes.bugs
-  "Planted bugs of the Java client, for jepsen.balsa.controls.")
+  "Planted bugs in the Java client, for use by jepsen.balsa.controls.")
 
 (def controls
-  "Two controls for each of the client's recipes: one with direct connections, and one through the proxy. Each bug must cause
-  one of the listed :anomalies. Leaked queue entries (:never-back) are detected only at the end of a run, so the controls for
-  leaks have a short :time-limit."
+  "Two controls for each of the client's recipes (lock, election, semaphore, read-write lock and cache): one control uses
+  direct connections, and the other uses the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries
+  (:never-back) are detected only at the end of a run, so the controls for leaks have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []

@@ -22,12 +22,12 @@
   75000)
 
 (def ^:private scheduled-faults
-  "The application faults, in order. During [:compacting :drop], the servers discard the changes that the cache has not
-  received, so the cache must reload all keys."
+  "The faults to inject into the applications, in order; see jepsen.balsa.recipes.faults. During [:compacting :drop], the
+  servers discard the changes that the cache has not received, so the cache must reload all keys."
   [[:compacting :drop] [:following :pause] [:waiting :interrupt] [:following :drop] [:waiting :close] [:following :kill]])
 
 (defn- compact!
-  "Forces a compaction of the servers' watch history by overflowing it with large writes."
+  "Forces a compaction of the servers' watch history by writing more data than that history can hold."
   [server]
   (let [value (str/join (repeat 100000 "x"))]
     (dotimes [_ 15]
@@ -42,8 +42,8 @@
 
 (defn- read!
   "Injects the operation's fault, if any, and collects the cache's views. Normally waits a limited time for the cache to
-  reach the newest acknowledged write. With a fault of the stage :waiting, it instead waits for a revision that is never
-  reached, until the fault ends that wait."
+  reach the newest acknowledged write. If the fault's stage is :waiting, waits instead for a revision that the cache will
+  never reach, so that the fault is certain to hit the wait."
   [host newest {{[stage kind] :fault, :keys [last?]} :value, :as op}]
   (let [ask! #(merge op (program/ask! (host/program! host) [:read %]))
         catch-up! #(ask! {:revision @newest, :wait-ms %})]
@@ -105,8 +105,9 @@
          (not= revision (:revision write)))))
 
 (defn check-cache
-  "Checks that every view is a state that the store had, that no cache goes back in time, and that each cache is as current
-  as it claims. Without anomalies, the result is :unknown unless the caches showed at least two different states."
+  "Checks that every view is a state that the store had, that no cache goes back in time, and that each cache includes all
+  writes up to the revision that it reports. Without anomalies, the result is :unknown unless the caches showed at least two
+  different states."
   [_test history]
   (let [done (history/completions history)
         {writes :write, reads :read} (group-by :f done)
@@ -143,7 +144,7 @@
                     (zero? (random/below 8)) (assoc :fault [:writing :interrupt] :after-ms (random/below 10)))})))))
 
 (defn workload
-  "Returns the workload. At the end every cache must catch up."
+  "Returns the workload. In the final phase, every cache must catch up with the newest write."
   [{:keys [concurrency rate] :as opts}]
   (let [clients (min clients-max concurrency)
         check (checker/compose {:cache check-cache, :client-faults (faults/checker scheduled-faults effective?)})]

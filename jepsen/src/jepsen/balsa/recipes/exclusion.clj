@@ -1,15 +1,15 @@
 (ns jepsen.balsa.recipes.exclusion
   "Checks the guarantees that locks, elections and semaphores have in common. A grant is one acquisition of a lock, of
   leadership or of a permit. A completed :hold operation has the :key of its grant, its :writes, and the times at which the
-  grant was requested (:asked), acquired (:got) and released (:gave). All times are from the harness's clock, and are
-  compared so that a delay can hide a safety violation but never cause a false alarm."
+  grant was requested (:asked), acquired (:got) and released (:gave). All times are from the harness's clock. The comparisons
+  are conservative: a delay can hide a safety violation, but cannot cause a false alarm."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.spans :as spans]))
 
 (def expiry-ms
   "The time within which a lease must expire if it is not renewed, counting only time in which the cluster is available. This
-  is at least twice the TTL of any recipe workload."
+  is at least twice the TTL in each of the lock, election and semaphore workloads."
   10000)
 
 (defn rejected?
@@ -23,20 +23,21 @@
   (some :alive? writes))
 
 (defn certain-time
-  "Returns [begin end key] for the time in which a client certainly considered its grant alive: from the acquisition to the
-  start of the last write at which the client reported the grant as alive."
+  "Returns [begin end key] for the interval in which a client certainly considered its grant alive. The interval begins at
+  the acquisition. It ends at the start of the last write before which the client reported the grant as alive."
   [{:keys [key got writes]}]
   [got (reduce max got (map :asked (filter :alive? writes))) key])
 
 (defn- unnoticed?
-  "Returns whether a write was rejected within a sixth of the TTL after the client had reported its grant as alive. The
-  client considers a lease lost after two thirds of the TTL, so a third remains. Clock drift of 10% on both the client and
-  the server reduces that third to a sixth."
+  "Returns whether a grant ended without the client noticing in time: a write was rejected within a sixth of the TTL after
+  the client had reported the grant as alive. The client considers a lease lost after two thirds of the TTL, which leaves a
+  safety margin of one third. Clock drift of 10% on both the client and the server reduces that margin to a sixth."
   [ttl-ms {:keys [alive? asked answered] :as write}]
   (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
 
 (defn- ended-early?
-  "Returns whether a write was rejected within the time that remaining() had promised, although the client was not closed."
+  "Returns whether the servers rejected a write at a time when the lease should still have been valid, according to an
+  earlier result of remaining(). Ignores writes made after the client was closed."
   [{:keys [writes]}]
   (let [promised (reduce max 0 (for [{:keys [asked remaining]} writes :when (some-> remaining pos?)] (+ asked remaining)))]
     (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
@@ -44,7 +45,8 @@
 (defn- blocked?
   "Returns whether an acquisition failed with an unexpected error, or took longer than expiry-ms. The time counts from the
   request or from the last kill of an application, whichever is later, and excludes the time in which the servers did not
-  respond (:stalled). Only acquisitions at the end of the run are checked, when live clients hold their grants only briefly."
+  respond (:stalled). This check applies only to acquisitions in the final phases, in which live clients hold their grants
+  only briefly."
   [tries {:keys [error asked got stalled] :or {stalled 0}}]
   (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
                 (or gave time))
@@ -53,10 +55,10 @@
         (< (* expiry-ms 1000000) (- got all-dead stalled)))))
 
 (defn check
-  "Checks a history for violations of mutual exclusion. The function `anomalies` finds those that are specific to the
-  recipe, given all attempts (:tries), the successful ones (:holds) and the successful state reads (:looks). A
-  history without violations is valid if a write was rejected because its grant had ended and all final reads
-  succeeded; otherwise it is :unknown."
+  "Checks a history for violations of mutual exclusion. The function `anomalies` finds additional, recipe-specific
+  violations. It receives a map of all acquisition attempts (:tries), the successful attempts (:holds), and the successful
+  reads of the servers' state (:looks). A history without violations is valid if all final reads succeeded, and at least one
+  write was rejected because its grant had ended. Otherwise, the result is :unknown."
   [{:keys [permits ttl-ms]} anomalies history]
   (let [{tries :hold, looks :look} (group-by :f (history/completions history))
         tries (concat tries (keep :again tries))

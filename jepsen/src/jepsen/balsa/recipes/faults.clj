@@ -1,6 +1,7 @@
 (ns jepsen.balsa.recipes.faults
-  "Faults of the test applications, which are injected concurrently with the server faults. A fault is [stage kind], such as
-  [:holding :pause], and is recorded as :fault in the operation's value."
+  "Faults that affect the test applications instead of the servers. They are injected concurrently with the server faults. A
+  fault is [stage kind]: the stage is what the application is doing, and the kind is what happens to it. For example,
+  [:holding :pause] pauses an application while it holds a lock. The fault is recorded as :fault in the operation's value."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]))
 
@@ -13,8 +14,8 @@
   360)
 
 (defn possible
-  "Returns those of the faults that the test can inject. Disconnecting an application requires its load balancer (--via
-  proxy)."
+  "Returns the subset of the faults that the test can inject. The kinds :cut and :drop disconnect an application at its load
+  balancer, so they require --via proxy."
   [{:keys [via]} faults]
   (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
 
@@ -40,8 +41,8 @@
       (invoke op))))
 
 (defn checker
-  "Returns a checker whose result is invalid if an application crashed. Otherwise, the result is :unknown until each required
-  fault that the test can inject has had an effect."
+  "Returns a checker whose result is invalid if an application crashed. Otherwise, the result is :unknown until each fault in
+  `required` has had an effect. Faults that the test cannot inject are not required."
   [required effective?]
   (fn [test history]
     (let [done (history/completions history)

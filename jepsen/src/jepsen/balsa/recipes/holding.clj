@@ -23,7 +23,7 @@
 (def ^:private long-wait-ms 60000)
 
 (def ^:private brief-faults
-  "The faults that are injected at random."
+  "The application faults that are added to randomly chosen operations; see jepsen.balsa.recipes.faults."
   [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
 
 (def ^:private slow-faults
@@ -31,7 +31,7 @@
   [[:holding :pause] [:holding :cut] [:holding :close]])
 
 (def ^:private later-faults
-  "The faults that follow slow-faults if the run is long enough."
+  "The faults that are injected after those in slow-faults, if the run is long enough."
   [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
 
 (defn- poll!
@@ -51,8 +51,8 @@
               (recur (if result (- left poll-ms) left))))))))
 
 (defn- with-stalls
-  "Calls f while another thread polls the application's server. Returns the result of f with :stalled, the nanoseconds that
-  the polling thread lost to slow or failed requests, or to waiting for the CPU."
+  "Calls f while another thread polls the application's server. Returns the result of f with :stalled added: the nanoseconds
+  during which the polling made no progress, because requests were slow or failed, or because the thread waited for the CPU."
   [{:keys [granted]} {:keys [server]} f]
   (let [start (history/now)
         done (promise)
@@ -80,15 +80,16 @@
     (assoc (program/answer! app) :asked asked :got (history/now))))
 
 (defn- start-write!
-  "Tells the application to write with its grant. Returns the result as a delay."
+  "Tells the application to write with its grant. Returns a Clojure delay that waits for the write's result when
+  dereferenced."
   [app]
   (let [asked (history/now)]
     (program/tell! app [:write])
     (delay (assoc (program/answer! app) :asked asked :answered (history/now)))))
 
 (defn- late-write!
-  "Pauses or disconnects the holder until its grant has expired, and tells it to write before it can reach a server again.
-  Returns the result of the write."
+  "Pauses or disconnects the holder until its grant has expired. Sends the write command before resuming or reconnecting the
+  holder, so that the holder has had no chance to contact a server. Returns the result of the write."
   [{:keys [granted]} {:keys [server] :as host} app kind key]
   @(host/isolated host kind
                   (fn []
@@ -120,8 +121,8 @@
            :writes (into [(assoc before :closed? closed?)] (map #(assoc % :closed? (or closed? (= :close kind)))) later))))
 
 (defn- hold!
-  "Acquires, uses and releases a grant. A holder that was paused or disconnected then acquires another, which is recorded as
-  :again. In an election, it does so without having withdrawn its candidacy."
+  "Acquires, uses and releases a grant. If the holder was paused or disconnected, it then acquires a second grant, and that
+  attempt is recorded as :again. In an election, the holder remains a candidate between the two grants."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)
@@ -178,9 +179,9 @@
              :after-ms (random/one-of [0 2 10 40])}}))
 
 (defn- final-phases
-  "Returns the final phases, which run on a healthy cluster. First, waiters are interrupted or time out, and must leave no
-  entries. Then the holders and all waiters but one are killed, a second apart, and the survivor must acquire. Finally,
-  every client must acquire, and again no entries may remain."
+  "Returns the final phases, which run on a healthy cluster. First, waiters are interrupted or time out, after which no
+  entries may remain on the servers. Then the holders and all waiters but one are killed, a second apart, and the surviving
+  waiter must acquire a grant. Finally, every client must acquire a grant, after which again no entries may remain."
   [{:keys [permits]} clients]
   (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value (assoc value :final? true)}))
         nothing-left (repeat clients {:f :look, :value :none})
@@ -193,7 +194,8 @@
      nothing-left]))
 
 (defn workload
-  "Returns the workload of a recipe. The number of clients is limited, because each is a separate process."
+  "Returns the workload for a recipe map; see the namespace's docstring. The number of clients is limited, because each
+  client is a separate process."
   [{:keys [check] :as recipe} opts]
   (let [clients (min (:clients recipe) (:concurrency opts))
         schedule (faults/schedule (faults/possible opts (concat slow-faults later-faults)) effective?)

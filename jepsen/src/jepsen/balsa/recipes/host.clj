@@ -1,12 +1,13 @@
 (ns jepsen.balsa.recipes.host
-  "Runs one application of jepsen.balsa.app: its process and, with --via proxy, its load balancer."
+  "Manages one test application (see jepsen.balsa.app.base): its process and, with --via proxy, its load balancer."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.net.balancer :as balancer]
             [jepsen.balsa.program :as program]))
 
 (defn open!
-  "Starts the application with one endpoint: the node, nginx, or a balancer for all nodes. The application of the first node
-  uses stale reads by default, which must not affect a recipe."
+  "Starts the application with a single endpoint: the node, nginx, or a load balancer for all nodes. If the node is the
+  test's first node, the application's client defaults to stale reads. This checks that locks, caches and the other recipes
+  do not depend on the client's default consistency."
   [{:keys [nginx-url nodes via] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))
@@ -19,7 +20,8 @@
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
 
 (defn program!
-  "Returns the application's program. Starts a new process first if kill! has ended the previous one."
+  "Returns the application's process, in the form of jepsen.balsa.program. If kill! has ended the previous process, starts a
+  new process first."
   [{:keys [program start! killed?]}]
   (when (compare-and-set! killed? true false)
     (reset! program (start!)))
@@ -32,8 +34,9 @@
   (program/kill! @program))
 
 (defn isolated
-  "Calls f while the application is paused (:pause) or partitioned from all servers (:cut or :drop), and returns its result.
-  After a :cut, the blocked traffic is delivered late. After a :drop, the connections are closed instead."
+  "Calls f while the application is paused (:pause) or partitioned from all servers (:cut or :drop), and returns the result
+  of f. When a :cut ends, the blocked traffic is delivered. When a :drop ends, the connections are closed, and the blocked
+  traffic is lost."
   [{:keys [program balancer]} fault f]
   (if (= :pause fault)
     (program/signal! @program "STOP")

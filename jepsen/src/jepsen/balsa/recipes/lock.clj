@@ -18,8 +18,8 @@
   (filter (fn [[a b]] (< (token b) (token a))) (partition 2 1 coll)))
 
 (defn anomalies
-  "Returns the places where fencing tokens decrease: in the order of accepted writes, of holders, or of onChange
-  notifications."
+  "Returns the cases in which a fencing token is lower than the previous token. Three sequences are checked: the accepted
+  writes in revision order, the holders in order of acquisition, and each client's onChange notifications."
   [{:keys [tries holds]}]
   {:late-writes (decreases second (sort (for [{:keys [key writes]} holds, revision (keep :revision writes)] [revision key])))
    :token-decreased (decreases :key (sort-by :got (filter exclusion/confirmed? holds)))

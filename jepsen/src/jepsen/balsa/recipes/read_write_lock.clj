@@ -20,8 +20,9 @@
   (number? grant-key))
 
 (defn- read?
-  "Returns whether an operation acquires for reading. This is random, except in the final phases: there, only a client with a
-  :holding fault reads, so that writers wait for it."
+  "Returns whether an operation acquires the read lock instead of the write lock. The choice is random, except in the final
+  phases. In those phases, only clients with a :holding fault acquire the read lock, so that the other clients, as writers,
+  must wait for them."
   [{:keys [final?], [stage] :fault}]
   (if final? (= :holding stage) (pos? (random/below 3))))
 
@@ -31,8 +32,9 @@
   (into (lock/holders server) (map :key) (:items (kv/page server "rwlocks/index/" 1000))))
 
 (defn- effects
-  "Returns [first-revision last-revision key] for the revisions at which a grant certainly existed, or nil. A writer receives
-  its fencing token before it waits for the readers, so its span covers only its successful writes."
+  "Returns [first-revision last-revision key] for the span of revisions in which a grant certainly existed, or nil. A
+  writer's span runs from its first to its last successful write. It cannot start at the fencing token, because a writer
+  receives the token before it waits for the readers."
   [{:keys [key writes] :as hold}]
   (if (writer? key)
     (when-let [revisions (seq (keep :revision writes))]
@@ -40,7 +42,7 @@
     (semaphore/effects hold)))
 
 (defn- simultaneous
-  "Returns the groups of grants that their clients considered alive at the same time."
+  "Returns the groups of grants that overlapped in time, according to when each client considered its own grant alive."
   [holds]
   (spans/crowds 1 (map exclusion/certain-time (filter exclusion/confirmed? holds))))
 
@@ -53,8 +55,8 @@
          :writer-effects-overlap (filter #(some writer? %) (spans/crowds 1 (keep effects holds)))))
 
 (defn check-read-write-lock
-  "Checks the history of a read-write lock. Without anomalies, a valid result also requires that readers shared the lock and
-  that a writer held it. Otherwise, the result is :unknown."
+  "Checks the history of a read-write lock. A history without anomalies is valid only if readers held the lock simultaneously
+  at least once, and a writer held it at least once. Otherwise, the result is :unknown."
   [_test history]
   (let [holds (filter exclusion/confirmed? (history/completions history))
         figures {:shared (count (simultaneous (remove (comp writer? :key) holds)))

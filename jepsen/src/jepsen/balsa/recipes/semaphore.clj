@@ -21,8 +21,9 @@
   (into (in-use server) (lock/holders server)))
 
 (defn effects
-  "Returns [first-revision last-revision key] for the revisions at which a permit certainly existed: from its creation, whose
-  revision is the last segment of its key, to its last successful write."
+  "Returns [first-revision last-revision key] for the span of revisions in which a permit certainly existed: from the
+  permit's creation to its holder's last successful write. The revision of the creation is the last segment of the permit's
+  key."
   [{:keys [key writes]}]
   (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]
     [granted (reduce max granted (keep :revision writes)) key]))
