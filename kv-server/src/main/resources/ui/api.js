@@ -27,7 +27,8 @@ export class Silent extends Error {}
 /** @typedef {Record<string, string | number | true | null | undefined>} Parameters */
 
 /**
- * Builds a query string. Avoids URLSearchParams, which encodes a space as a plus sign; the server rejects that in a key.
+ * Builds a query string. URLSearchParams is unsuitable: it encodes a space as a plus sign, and the server rejects an unescaped
+ * plus sign in a key as ambiguous.
  *
  * @param {Parameters} parameters
  */
@@ -77,8 +78,8 @@ export async function get(path, parameters = {}) {
 }
 
 /**
- * Like {@link get}, but repeats the request as a stale read of this server's local state after a status of 503 or higher,
- * as when no leader is available.
+ * Like {@link get}, but if the status is 503 or higher, for example because no leader is available, retries the request as a
+ * stale read of this server's local state.
  *
  * @param {string} path
  * @param {Parameters} parameters

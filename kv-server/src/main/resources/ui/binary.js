@@ -31,7 +31,8 @@ export function percentDecode(encoded) {
 }
 
 /**
- * Parses a response. Decodes binary keys and folders, and keeps a lease ID as a string if a number would lose precision.
+ * Parses a JSON response. Decodes base64-encoded keys and folder names. Keeps a lease ID as a string if converting it to a number
+ * would lose precision.
  *
  * @param {string} json
  * @returns {any}

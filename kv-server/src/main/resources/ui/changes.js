@@ -13,7 +13,7 @@ const AGAIN_MILLIS = 2_000;
  *
  * @param {string} prefix
  * @param {(events: WatchEvent[]) => void} tell
- * @param {(problem: Refused | Silent | null) => void} fail called with each error, and with null whenever the watch has connected
+ * @param {(problem: Refused | Silent | null) => void} fail called with each error, and with null on each successful connection
  * @returns {{ stop: () => void }}
  */
 export function changes(prefix, tell, fail) {

@@ -4,7 +4,10 @@ import { el } from './dom.js';
 import { counted, line } from './format.js';
 import { dump } from './value.js';
 
-/** The limit on old lines times new lines in a changed region. A larger region is not aligned, but shown as completely replaced. */
+/**
+ * The maximum size of the comparison table: the number of old lines times the number of new lines in the changed region. If the
+ * table would be larger, all lines of the region are shown as replaced.
+ */
 const TABLE_CELLS_MAX = 4_000_000;
 const CONTEXT_LINES = 2;
 const SHOWN_LINES_MAX = 2_000;
@@ -15,7 +18,7 @@ const LINE_CHARACTERS_MAX = 100_000;
 /**
  * Returns an element that shows the difference between two values. Binary values are compared as hex dumps.
  *
- * @param {KeyValue | null} before null: the key did not exist
+ * @param {KeyValue | null} before the old version, or null if the key did not exist
  * @param {KeyValue | null} after
  */
 export function diff(before, after) {

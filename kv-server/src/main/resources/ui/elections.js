@@ -38,9 +38,10 @@ export function electionList() {
 }
 
 /**
- * Computes how long each leader led: until its last message before the next election, or until now if no election has followed.
+ * Computes how long each leadership lasted. A leadership ends with the leader's last message before the next election, or at the
+ * current time if no election has followed.
  *
- * @param {Election[]} elections the latest first
+ * @param {Election[]} elections sorted newest first
  * @param {Cluster} cluster
  * @returns {Item[]}
  */
@@ -53,7 +54,8 @@ function withTimes(elections, cluster) {
     }
     const wasMissed = election.leader !== null && election.durationMillis === null;
     const ledMillis = election.leader && !wasMissed && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
-    // The previous leadership's end is unknown if no reachable server saw this election, or if a server's startup caused it.
+    // The time at which the previous leader lost leadership is unknown if no reachable server saw this election, or if the
+    // election was triggered by a server starting.
     until = wasMissed || election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
     return { election, ledMillis, isPreVote: false, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
   });
@@ -109,7 +111,7 @@ async function showVotes(into, term) {
 }
 
 /**
- * Sorts pre-votes before votes, in the order in which an election holds them.
+ * Sorts pre-votes before votes, because the pre-vote phase of an election comes first.
  *
  * @param {Vote} a
  * @param {Vote} b

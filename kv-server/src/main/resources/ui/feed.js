@@ -13,7 +13,8 @@ const SHOWN_MAX = 30;
 
 /**
  * @param {string} prefix
- * @param {(keys: string[] | null) => void} changed called with the changed keys, or with null if changes were compacted
+ * @param {(keys: string[] | null) => void} changed called with the changed keys, or with null if the feed missed changes
+ *   because of compaction
  */
 export function feed(prefix, changed) {
   const state = el('span', { class: 'note', role: 'status' }, 'connecting…');

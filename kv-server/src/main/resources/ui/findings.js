@@ -4,7 +4,10 @@ import { el, rows, text } from './dom.js';
 
 /** Findings that currently affect requests, fault tolerance or security, most urgent first. */
 const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'shared-node', 'two-voters', 'duplicate-server', 'authentication-off'];
-/** Low-priority findings. Those in neither list, such as the findings of a newer release, rank between the two lists. */
+/**
+ * Low-priority findings. A finding that is in neither URGENT nor MINOR, for example from a server with a newer release, ranks
+ * between the two lists.
+ */
 const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
 
 export function findingList() {
@@ -26,7 +29,8 @@ function rank({ name }) {
 }
 
 /**
- * Identifies a finding across updates. Its text is unsuitable as a key, because it may contain a changing duration.
+ * Returns a key that identifies a finding across updates. The finding's text is unsuitable as a key, because the text may contain
+ * a duration that changes.
  *
  * @param {Finding} finding
  * @param {Finding[]} all

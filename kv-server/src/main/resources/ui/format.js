@@ -65,8 +65,8 @@ export function time(date) {
 }
 
 /**
- * Formats the time of a key's version, including milliseconds. A user may copy it into a command that reads the key at that time,
- * where a time without milliseconds would select an earlier version.
+ * Formats the time of a key's version, including milliseconds. A user may copy this time into a command that reads the key as of
+ * that time. Without the milliseconds, the command would return an earlier version.
  *
  * @param {Date} date
  */

@@ -1,4 +1,7 @@
-/** Turns the health verdict of `/v1/cluster` into a headline. The server computes the verdict, so it matches `balsa status`. */
+/**
+ * Turns the health assessment from `/v1/cluster` into a headline. The server computes the assessment, so the dashboard
+ * agrees with `balsa status`.
+ */
 
 /**
  * @typedef {object} Health

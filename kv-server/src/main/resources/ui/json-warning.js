@@ -21,7 +21,8 @@ export function jsonWarning(area, save) {
   return {
     node,
     /**
-     * Returns whether the edit may be saved, and shows the warning if not. A second attempt without further edits is allowed.
+     * Returns whether the edit may be saved, and shows the warning if not. If the user saves again without changing the text, the
+     * edit is allowed.
      *
      * @param {KeyValue | null} stored
      */

@@ -16,7 +16,7 @@ import { read, remove } from './writing.js';
  * @param {() => void} close
  */
 export function keyDetail(key, access, close) {
-  /** @type {KeyValue | null | undefined} undefined: not read yet */
+  /** @type {KeyValue | null | undefined} undefined until the key has been read, and null if the key does not exist */
   let item;
   /** @type {ReturnType<typeof keyEditor> | null} */
   let editor = null;

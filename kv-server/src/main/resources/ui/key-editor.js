@@ -12,7 +12,7 @@ import { put } from './writing.js';
 
 /**
  * @param {string} key
- * @param {KeyValue | null} item null: the key is new
+ * @param {KeyValue | null} item the stored key, or null if the key does not exist yet
  * @param {() => void} done called after saving or cancelling
  */
 export function keyEditor(key, item, done) {

@@ -10,7 +10,7 @@ const PAGE = 100;
 const FLASH_MILLIS = 1_500;
 
 /** @typedef {{ key: string, item: KeyValue | null }} Entry a key, or a folder if `item` is null */
-/** @typedef {{ pages: number, top: number }} Position the number of loaded pages and the scroll offset, which Back restores */
+/** @typedef {{ pages: number, top: number }} Position the page count and scroll offset that the Back button restores */
 
 /** @param {string} prefix */
 export function keyList(prefix) {

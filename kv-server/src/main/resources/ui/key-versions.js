@@ -7,8 +7,8 @@ import { versionRow } from './version-row.js';
 
 const PAGE_SIZE = 20;
 /**
- * The maximum number of reloads while the newest version has no timestamp. A timestamp is recorded shortly after the write, but
- * some old versions have none, so the reloads must be limited.
+ * How many times to reload the versions while the newest version has no timestamp. The timestamp is normally recorded shortly
+ * after the write, but some old versions never get a timestamp, so the reloads must be limited.
  */
 const RELOADS_FOR_TIME = 5;
 
@@ -24,9 +24,9 @@ export class KeyVersions {
   #reloadKey;
   /** @type {VersionPage | null} all loaded pages, merged into one */
   #loaded = null;
-  /** @type {number | null} the key's revision when the versions were loaded; null: they must be loaded again */
+  /** @type {number | null} the key's revision when the versions were loaded, or null if they must be reloaded */
   #loadedAt = null;
-  /** @type {boolean | null} whether history is on; null: not known yet */
+  /** @type {boolean | null} whether history is on, or null if this is not known yet */
   #isEnabled = null;
   #keyRevision = 0;
   #reloadsLeft = 0;

@@ -1,4 +1,6 @@
-/** Keyboard shortcuts and their help dialog. Single-key shortcuts except Escape are ignored while a form field has the focus. */
+/**
+ * Keyboard shortcuts and their help dialog. While a form field has the focus, all single-key shortcuts except Escape are ignored.
+ */
 
 import { el } from './dom.js';
 

@@ -10,7 +10,9 @@ import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-/** The polling interval. Polling keeps the view current even if the watch is disconnected or the token may not watch. */
+/**
+ * The polling interval. Polling keeps the view current even if the watch is disconnected or the user lacks permission to watch.
+ */
 const EVERY_MILLIS = 2_000;
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
@@ -61,8 +63,8 @@ export function keysView(root, access) {
     },
     close: pane.close,
     /**
-     * Handles a URL change that keeps the view and the prefix, by showing the selected key. Returns true if the change was
-     * handled, and false if the caller must build a new view.
+     * Handles a URL change. If the view and the prefix are unchanged, shows the key that the URL selects, and returns true.
+     * Otherwise, returns false, and the caller must build a new view.
      */
     follow: () => {
       const isSameList = here().view === 'keys' && prefixNow() === prefix;
@@ -139,7 +141,8 @@ function crumbs(prefix) {
 }
 
 /**
- * Shows links to the readable prefixes, for a token that may not read the whole requested prefix.
+ * Shows links to the prefixes that the user may read. Replaces the key list if the user lacks permission to read all keys under
+ * the requested prefix.
  *
  * @param {Access} access
  * @param {string} prefix

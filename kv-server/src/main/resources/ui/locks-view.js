@@ -1,4 +1,7 @@
-/** The Locks view: each lock's holder, remaining lease time and waiters. It includes the locks of applications' elections. */
+/**
+ * The Locks view: each lock's holder, remaining lease time and waiters. Applications' leader elections are implemented as locks,
+ * so they appear here too.
+ */
 
 import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';

@@ -1,7 +1,7 @@
 /** Computes recent operation rates and latencies from the servers' cumulative histograms. */
 
 const KEPT_MILLIS = 5 * 60_000;
-/** The window over which rates and percentiles are computed. A shorter one would make them fluctuate. */
+/** The window over which rates and percentiles are computed. A shorter window would make the figures fluctuate. */
 const WINDOW_MILLIS = 10_000;
 
 /** @typedef {'writes' | 'reads'} Kind */
@@ -70,8 +70,8 @@ export class OperationHistory {
   }
 
   /**
-   * Formats a percentile as a bound of its histogram bucket. It is not interpolated, because the distribution within a bucket
-   * is unknown.
+   * Formats a percentile as the upper bound of its histogram bucket, or as the lower bound for the last, unbounded bucket. The
+   * value is not interpolated, because the distribution within a bucket is unknown.
    *
    * @param {number[]} counts
    * @param {number} share

@@ -1,6 +1,6 @@
 /**
- * How long a run of the task may take before `onOverdue` is called. The views pause 2 s between runs, so they warn of outdated
- * data within 5 s after the server stops responding.
+ * How long a run of the task may take before `onOverdue` is called. The views wait 2 s between runs, so with this value they warn
+ * of outdated data within 5 s after the server stops responding.
  */
 const OVERDUE_MILLIS = 2_500;
 

@@ -1,4 +1,7 @@
-/** Checks the token's permissions, so that the page requests only readable ranges. The server rejects a partly readable range. */
+/**
+ * Checks the user's permissions, so that the page requests only key ranges that the user may read in full. The server rejects a
+ * request for a range that is only partly readable.
+ */
 
 /**
  * Returns the sorted prefixes for which one of these permissions is granted. Omits single-key grants, and any prefix that a

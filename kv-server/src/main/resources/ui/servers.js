@@ -1,4 +1,4 @@
-/** The table of servers, with each one's role, replication lag and disk usage. */
+/** The table of servers, which shows each server's role, replication lag and disk usage. */
 
 import { el, fill, rows, text } from './dom.js';
 import { bytes, duration, number } from './format.js';

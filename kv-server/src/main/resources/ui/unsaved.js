@@ -3,7 +3,7 @@
 /** @type {{ area: HTMLTextAreaElement, original: string } | null} */
 let editor = null;
 
-/** @param {HTMLTextAreaElement} area the editor's text area, whose current text counts as unedited */
+/** @param {HTMLTextAreaElement} area the editor's text area; its current text is the baseline for detecting edits */
 export function trackEdits(area) {
   editor = { area, original: area.value };
 }

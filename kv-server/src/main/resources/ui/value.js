@@ -18,8 +18,8 @@ export function sizeOf(item) {
 }
 
 /**
- * Returns why the value cannot be edited safely in a browser, or null if it can. A textarea can hold neither binary data nor
- * mixed line endings.
+ * Returns why the value cannot be edited safely in a browser, or null if editing is safe. A textarea can hold neither binary data
+ * nor mixed line endings.
  *
  * @param {KeyValue} item
  */
@@ -63,12 +63,12 @@ export function showValue(into, item) {
   fill(into, shown, rest > 0 && all);
 }
 
-/** @param {KeyValue} item with a base64-encoded value */
+/** @param {KeyValue} item a key whose value is base64-encoded */
 export function bytesOf(item) {
   return Uint8Array.from(atob(item.value), (character) => character.charCodeAt(0));
 }
 
-/** @param {KeyValue} item with a base64-encoded value */
+/** @param {KeyValue} item a key whose value is base64-encoded */
 export function dump(item) {
   const all = bytesOf(item);
   const lines = [];

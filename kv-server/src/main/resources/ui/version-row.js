@@ -1,4 +1,4 @@
-/** One version of a key: what it changed, and a button that restores it. */
+/** The row for one version of a key. It shows the changes made in that version, and a button that restores the version. */
 
 import { diff } from './diff.js';
 import { el, fill, text } from './dom.js';
@@ -9,14 +9,14 @@ import { restore } from './writing.js';
 /**
  * @typedef {object} Context
  * @property {KeyVersion} version
- * @property {KeyVersion | undefined} older the version before it, if loaded
- * @property {KeyValue | null} current null: the key does not exist now
+ * @property {KeyVersion | undefined} older the previous version, if it has been loaded
+ * @property {KeyValue | null} current the key's current version, or null if the key does not exist now
  */
 
 /**
  * @param {Context} initial
  * @param {boolean} mayWrite
- * @param {(message: Node) => void} finished called after an attempt to restore
+ * @param {(message: Node) => void} finished called with the outcome after an attempt to restore the version
  */
 export function versionRow(initial, mayWrite, finished) {
   let context = initial;
@@ -29,7 +29,7 @@ export function versionRow(initial, mayWrite, finished) {
   const summary = el('summary', {}, `Revision ${number(version.revision)} `, when, ' ', tag, ' ', what);
   const details = el('details', { ontoggle: render }, summary, body);
 
-  /** Renders the row's body. A closed row stays empty, so that its diff is not computed. */
+  /** Renders the row's body. The body of a collapsed row stays empty, to avoid computing its diff. */
   function render() {
     isConfirming = false;
     fill(body, ...(details.open ? [...change(context), actions()] : []));

@@ -1,4 +1,7 @@
-/** Conditional writes of one key. Each specifies the revision that the user saw, so it never overwrites another client's change. */
+/**
+ * Conditional writes of one key. Each write is conditional on the revision that the user saw, so it never overwrites another
+ * client's change.
+ */
 
 import { Refused, Silent, get, write } from './api.js';
 import { bytesOf } from './value.js';
@@ -32,7 +35,7 @@ export async function read(key, stale = false) {
  * Writes the value if the key is unchanged. A key that is attached to a lease keeps that lease.
  *
  * @param {string} key
- * @param {KeyValue | null} seen null: the key did not exist, and must still not exist
+ * @param {KeyValue | null} seen the version that the user saw, or null to require that the key does not exist
  * @param {string} value
  */
 export function put(key, seen, value) {
@@ -40,9 +43,10 @@ export function put(key, seen, value) {
 }
 
 /**
- * Writes an earlier version again if the key is unchanged. The server rejects the write if that version's lease has ended.
+ * Restores an earlier version by writing its value again, provided that the key has not changed since the user saw it. The server
+ * rejects the write if that version's lease has ended.
  *
- * @param {KeyValue | null} seen null: the key did not exist
+ * @param {KeyValue | null} seen the version that the user saw, or null to require that the key does not exist
  * @param {KeyValue} version
  */
 export function restore(seen, version) {
@@ -89,8 +93,8 @@ async function attempt(key, seen, wanted, change) {
 }
 
 /**
- * Tries to determine the unknown outcome of a write by reading the key. The outcome stays unknown if the key is unchanged or
- * cannot be read.
+ * Reads the key to find out whether a write with an unknown outcome was applied. The outcome stays unknown if the key is
+ * unchanged or cannot be read.
  *
  * @param {string} key
  * @param {KeyValue | null} seen
