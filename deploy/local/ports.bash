@@ -4,8 +4,9 @@
 # shellcheck source=deploy/local/archives.bash
 source "$(dirname "${BASH_SOURCE[0]}")/archives.bash" # For port_is_used.
 
-# free_port: prints the first of four consecutive free ports. The four ports 1000 higher, which a cluster uses for Raft, are
-# free too. All are below the kernel's ephemeral ports and the range that the Java tests use.
+# free_port: finds four consecutive free ports, and prints the first. Also checks that the corresponding Raft ports, which
+# are 1000 higher, are free. All eight ports are below both the kernel's ephemeral range and the range that the Java tests
+# use.
 free_port() {
   local port first used
   while true; do
