@@ -1,4 +1,4 @@
-/** The API's answers, as far as the dashboard reads them; see openapi.yaml. */
+/** Types of the API responses, limited to the parts that the dashboard uses. See openapi.yaml for the complete schemas. */
 
 type ServerId = string;
 
@@ -43,7 +43,7 @@ interface Status {
   uptimeSeconds: number;
 }
 
-/** Counts since the process began, one for each bound and one for what took longer. */
+/** Latency histograms since the server started: one count per upper bound in `upToMicros`, plus one for slower operations. */
 interface Operations {
   upToMicros: number[];
   writes: number[];
@@ -186,7 +186,7 @@ type WatchEvent =
   | { type: 'compacted'; oldest: number }
   | { type: 'no-leader' };
 
-/** What went wrong, in the words of the server. */
+/** The body of an error response. */
 interface ProblemBody {
   title: string;
   detail: string;

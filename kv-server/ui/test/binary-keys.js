@@ -1,4 +1,4 @@
-/** Keys that are not valid UTF-8, or differ only in spaces. */
+/** Tests keys that are not valid UTF-8 or that end with a space. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';

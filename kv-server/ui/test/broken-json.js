@@ -1,4 +1,4 @@
-/** The editor's warning before it replaces valid JSON with invalid JSON. */
+/** Tests the warning that the editor shows before it replaces valid JSON with invalid JSON. */
 
 import assert from 'node:assert/strict';
 import { isAccessible, open } from './browser.js';

@@ -1,14 +1,14 @@
-/** A browser that fails the test for whatever a user would not see: errors of scripts, refused resources, dialogs. */
+/** Browser helpers. Script errors, unexpected dialogs and console errors other than failed resource loads fail the test. */
 
 import assert from 'node:assert/strict';
 import { AxeBuilder } from '@axe-core/playwright';
 import { chromium } from 'playwright-core';
 
-// Names under .test reach this machine, but the browser treats them like remote hosts.
+// Host names under .test resolve to the loopback address, but the browser treats them as remote hosts.
 const args = ['--disable-gpu', '--no-proxy-server', '--host-resolver-rules=MAP *.test 127.0.0.1'];
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args });
 
-/** Where pictures go; none are taken without it. */
+/** The directory for screenshots. If it is not set, no screenshots are taken. */
 const pictures = process.env.PICTURES;
 
 /**
@@ -54,13 +54,13 @@ export async function open(url, options = {}) {
       expectsDialog = false;
       return type;
     },
-    /** @param {string} [name] of a picture */
+    /** @param {string} [name] the file name of the screenshot, without the extension */
     async picture(name) {
       if (pictures && name) {
         await page.screenshot({ path: `${pictures}/${name}.png`, fullPage: true });
       }
     },
-    /** @param {RegExp} [meant] a fault that the test itself has made */
+    /** @param {RegExp} [meant] matches the errors that the test causes on purpose; any other recorded error fails the test */
     async close(meant) {
       assert.deepEqual(faults.filter((fault) => !meant?.test(fault)), []);
       await context.close();
@@ -69,14 +69,14 @@ export async function open(url, options = {}) {
 }
 
 /**
- * All rules in light colours, and those about colours in the dark ones.
+ * Asserts that the page passes axe's default accessibility rules in the light colour scheme, and its colour rules in the dark one.
  *
  * @param {import('playwright-core').Page} page
  */
 export async function isAccessible(page) {
   for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
     await page.emulateMedia({ colorScheme });
-    // A colour that fades would be judged halfway from the light scheme to the dark one.
+    // Waits for colour transitions to finish. Otherwise axe would check intermediate colours between the two schemes.
     await page.evaluate(() => Promise.allSettled(document.getAnimations().map((fading) => fading.finished)));
     const axe = new AxeBuilder({ page }).setLegacyMode();
     const { violations } = await (colorScheme === 'light' ? axe : axe.withRules(['color-contrast', 'link-in-text-block'])).analyze();

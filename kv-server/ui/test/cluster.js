@@ -1,4 +1,4 @@
-/** The cluster of three that .ci/e2e/dashboard started, as its operator and its clients use it. */
+/** Helpers that control the three-server cluster started by .ci/e2e/dashboard and send requests to it. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -10,7 +10,7 @@ const script = need('CLUSTER_SCRIPT');
 const directory = need('CLUSTER_DIR');
 const basePort = Number(need('CLUSTER_PORT'));
 
-/** Ten of them take a second. A busy machine may need many. */
+/** The retry limit. Attempts are 100 ms apart, so this allows at least 30 s, which a heavily loaded machine may need. */
 const TRIES = 300;
 
 /** @param {string} name */
@@ -20,12 +20,12 @@ function need(name) {
   return value;
 }
 
-/** @param {string[]} command like `kill n1` */
+/** @param {string[]} command the arguments for the cluster script, such as `kill n1` */
 export async function cluster(...command) {
   await run(script, ['--dir', directory, ...command]);
 }
 
-/** @param {string} id like `n1` */
+/** @param {string} id a server ID, such as `n1` */
 export function urlOf(id) {
   return `http://127.0.0.1:${basePort + Number(id.slice(1)) - 1}`;
 }
@@ -41,7 +41,7 @@ export async function until(condition) {
   }
 }
 
-/** Who leads, and the two others. */
+/** Waits until a server reports a leader, and returns the IDs of the leader and the two followers. */
 export async function roles() {
   for (let left = TRIES; left > 0; left--) {
     for (const id of ['n1', 'n2', 'n3']) {
@@ -57,7 +57,8 @@ export async function roles() {
 }
 
 /**
- * Sends a request as another client, and retries it after an election. Idempotency keys make that safe for keys and locks.
+ * Sends a request directly to a server, without the browser, and returns the parsed response. Follows redirects and retries on
+ * status 503 or 504, for example during an election. Idempotency keys make it safe to retry writes to keys and locks.
  *
  * @param {string} server
  * @param {string} method

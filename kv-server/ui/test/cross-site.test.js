@@ -1,4 +1,4 @@
-/** The cross-site check, with the requests that a real browser sends. */
+/** Tests the server's protection against cross-site requests, using requests sent by a real browser. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -30,7 +30,8 @@ async function serve(host, listener) {
 }
 
 /**
- * Starts a proxy that replaces the Host header, as nginx does by default. It records the responses, which a foreign page cannot see.
+ * Starts a proxy that replaces the Host header, as nginx does by default. It records the response status of each POST,
+ * because a page of another site cannot read it.
  *
  * @param {string} host
  * @param {string} target
@@ -81,7 +82,7 @@ async function checkPort(host, server, path) {
     navigator.sendBeacon(url, body);
     await Promise.allSettled([
       fetch(url, { method: 'POST', mode: 'no-cors', body: new Blob([body]) }),
-      // These end with their preflight requests.
+      // These content types require a CORS preflight request. It fails, so the browser never sends the POST.
       ...['json', 'octet-stream', 'vnd.balsa.batch'].map((type) => fetch(url, { method: 'POST', headers: { 'Content-Type': `application/${type}` }, body })),
     ]);
   }, { url: target, body: JSON.stringify({ key: btoa(KEY), value: btoa('forged') }) });

@@ -1,4 +1,4 @@
-/** The dashboard as its users see it, in front of a real cluster. */
+/** End-to-end tests of the dashboard, in a browser and against a real cluster. */
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -16,11 +16,11 @@ import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
 
 const NASTY = '<img src=x onerror="alert(1)"><script>alert(2)</script>';
-/** Without a slash, which would make a folder of it. */
+/** Contains no slash, because the key list would show the part before a slash as a folder. */
 const NASTY_KEY = '<img src=x onerror=alert(3)>';
 const VIEWS = ['#cluster', '#keys', '#locks'];
 
-/** @type {string} of a server that does not lead: from there everything takes one way more */
+/** @type {string} The ID of a follower. Using a follower also tests the extra hop to the leader. */
 let follower;
 
 before(async () => {

@@ -1,4 +1,4 @@
-/** The cluster view when the newest election record has no winner. */
+/** Tests the cluster view when the newest election record has no winner. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';

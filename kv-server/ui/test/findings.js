@@ -1,4 +1,4 @@
-/** The findings below the headline. */
+/** Tests the list of findings below the headline of the cluster view. */
 
 import assert from 'node:assert/strict';
 import { fitsItsWidth, isAccessible, open } from './browser.js';
@@ -32,7 +32,7 @@ export async function checkFindings(server) {
   await page.setViewportSize({ width: 360, height: 740 });
   await fitsItsWidth(page);
 
-  // Advice that is being copied stays selected while the list changes.
+  // Selected advice text stays selected when the list is updated, so that the user can copy it.
   await list.getByText('Start n3.').selectText();
   findings = findings.filter(({ where }) => where !== 'n2').map((finding) => ({ ...finding, what: 'no response for 9 s' }));
   await list.getByText('n3: no response for 9 s.').waitFor();

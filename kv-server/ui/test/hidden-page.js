@@ -1,10 +1,10 @@
-/** A page in a background tab sends no requests, and catches up when it is shown again. */
+/** Tests that a page in a background tab sends no requests, and catches up when it is shown again. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';
 import { put, until, urlOf } from './cluster.js';
 
-/** The view of keys looks at its server as often. */
+/** The polling interval of the keys view. Must match EVERY_MILLIS in keys-view.js. */
 const KEYS_EVERY_MILLIS = 2_000;
 
 /** @param {string} server */

@@ -1,4 +1,4 @@
-/** The timeline of a lock's holders. */
+/** Tests the timeline of a lock's holders. */
 
 import assert from 'node:assert/strict';
 import { fitsItsWidth, isAccessible, open } from './browser.js';

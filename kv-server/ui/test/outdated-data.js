@@ -1,4 +1,4 @@
-/** A server that hangs accepts requests, but does not respond. The test controls the page's clock. */
+/** Tests the warning about outdated data. Simulates a hung server by holding back API requests and advancing the page's clock. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';

@@ -1,10 +1,10 @@
-/** The position in a long list of keys, while keys and folders are opened and closed. */
+/** Tests that a long list of keys keeps its scroll position when keys and folders are opened and closed. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';
 import { ask, roles, urlOf } from './cluster.js';
 
-/** More than one page. */
+/** Enough entries to fill more than one page of the key list. */
 const ENTRIES = 130;
 
 /** @param {string} server */
@@ -43,7 +43,7 @@ export async function checkScrolling(server) {
   await entry('129').waitFor();
   assert.equal(await position(), before);
 
-  // A phone shows the key above the list, and returns to its entry.
+  // On a narrow screen, the key's details appear above the list. Closing them scrolls back to the key's list entry.
   await page.setViewportSize({ width: 360, height: 740 });
   await openKey('115');
   await closeKey();

@@ -1,4 +1,4 @@
-/** The ways to leave the key editor, with and without changes. */
+/** Tests that leaving the key editor requires confirmation if, and only if, there are unsaved changes. */
 
 import assert from 'node:assert/strict';
 import { open } from './browser.js';

@@ -1,4 +1,4 @@
-/** The versions of a key: the hint, times, the diff, paging, and the safety rules of restoring. */
+/** Tests a key's version list: the hint that history is off, timestamps, diffs, paging, and the safeguards for restoring. */
 
 import assert from 'node:assert/strict';
 import { fitsItsWidth, isAccessible, open } from './browser.js';
@@ -50,7 +50,7 @@ export async function checkVersions(server) {
     await page.getByText('Restored the value').waitFor();
     assert.equal(await valueOf(KEY), GOOD);
 
-    // A deleted binary value comes back, but a value whose lease has ended does not.
+    // After the key is deleted, a binary version can be restored, but a version whose lease was revoked cannot.
     const binary = await put(KEY, BYTES);
     const { lease } = await ask(server, 'POST', '/v1/leases', '{"ttl":"10m"}');
     const leased = await ask(server, 'PUT', `/v1/kv/${KEY}?lease=${lease}`, 'ephemeral');
