@@ -2,8 +2,9 @@
 # Creates class data sharing archives, which halve the startup time. An archive is specific to one JVM build and one jar, so
 # it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
 
-# Checks whether a process listens on the port. Prefers the kernel's socket table, because a test connection could hang in a
-# full backlog, make the port look free, or use up the only connection that the listener accepts.
+# Checks whether a process listens on the port. Prefers the kernel's socket table to a test connection. If the listener's
+# backlog is full, that connection could hang or fail, and the port would appear free. It could also use up the only connection
+# that the listener accepts.
 port_is_used() {
   if [[ -r /proc/net/tcp ]]; then
     cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |

@@ -12,7 +12,8 @@ EXIT_NO_JAVA=3
 # Without a locale, as under cron, the JVM cannot handle non-ASCII file names. If C.UTF-8 is not installed, this has no effect.
 LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
-  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # Lets balsa lock, elect and pull restore the caller's locale.
+  # Saves the caller's LC_ALL, so that the subcommands `lock`, `elect` and `pull` can restore it for their child processes.
+  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL}
   { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi
 

@@ -29,6 +29,6 @@
         {:valid? (if (seq answered) true :unknown), :calls (count answered)}))))
 
 (defn checker
-  "Checks all calls of a history."
+  "Checks that the store's revision is monotonic across the calls of a history."
   [_test history]
   (check-calls (history/calls history)))

@@ -68,8 +68,9 @@
     :else {:state (if value (assoc state key [revision value]) (dissoc state key)), :last-revision revision}))
 
 (defn- wrong-replay
-  "Returns nil if applying a replay's changes to its first listing yields its second listing, and no known change is missing.
-  Otherwise, returns a map that names the :problem."
+  "Returns a map that names a replay's :problem, or nil if the replay is correct. In a correct replay, :to is not before
+  :from, the changes are in order and report the right previous versions, no known change is missing, and applying the
+  changes to the first listing yields the second listing."
   [timelines {:keys [from before to after changes index]}]
   (let [{:keys [state problem] :as result} (reduce apply-change {:state before, :last-revision (inc from)} changes)
         watched (set (map #(subvec % 0 3) changes))

@@ -47,8 +47,8 @@
   (spans/crowds 1 (map exclusion/certain-time (filter exclusion/confirmed? holds))))
 
 (defn- anomalies
-  "Returns the anomalies. A writer must be exclusive in both real-time and revision order, and its fencing tokens must
-  increase as those of a lock do."
+  "Returns the anomalies. A writer's grant must not overlap any other grant, either in real time or in its span of
+  revisions. The fencing tokens of successive writers must not decrease."
   [{:keys [holds]}]
   (assoc (lock/anomalies {:holds (filter (comp writer? :key) holds)})
          :writer-not-alone (filter #(some writer? %) (simultaneous holds))

@@ -16,7 +16,8 @@
   (mapv :key (:items (kv/page server "semaphores/pool/" 1000))))
 
 (defn- entries
-  "Returns the keys of the permits in use, and the fencing token of the client at the head of the queue, if any."
+  "Returns the keys of the permits in use, and the fencing token of the semaphore's internal lock, if it is held. Waiters
+  queue for that lock, and only its holder can take a permit."
   [server]
   (into (in-use server) (lock/holders server)))
 
