@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Creates class data sharing archives, which halve the startup time. An archive is specific to one JVM build and one jar, so
-# it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
+# Creates class data sharing archives, which halve the startup time, and on JDK 25 an AOT cache. Each is specific to one JVM
+# build and one jar, so it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
 
 # Checks whether a process listens on the port. Prefers the kernel's socket table to a test connection. If the listener's
 # backlog is full, that connection could hang or fail, and the port would appear free. It could also use up the only connection
@@ -20,7 +20,7 @@ make_class_archives() {
   server=$(class_archive server)
   command=$(class_archive command)
   [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR ]] || return 0
-  printf 'creating class archives for faster startup (takes a few seconds, once per build and JVM)\n' >&2
+  printf 'creating class archives for faster startup (takes up to a minute, once per build and JVM)\n' >&2
   rm -f "$server" "$command" "${server%.jsa}"-*.aot
   # The archives only speed up startup, so a failure is ignored. A signal, however, aborts the whole script.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130

@@ -290,6 +290,35 @@ final class ClusterScriptTest {
     }
 
     @Test
+    void aotCacheIsUsedOnlyForItsJarWithJdk25AndTheDefaultFlags() throws Exception {
+        String uses = """
+                source deploy/local/jvm.bash
+                unset BALSA_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+                JAR=./a.jar JAVA_MAJOR=25
+                uses() { echo "$1: $(launch_code "${2:-server}" | grep -oE 'AOTCache|SharedArchiveFile')"; }
+                touch $JAR "$(class_archive server)" "$(class_archive command)"
+                uses missing
+                touch "$(aot_cache)"
+                uses present
+                uses command get
+                JAVA_MAJOR=26 uses 'other JDK'
+                JDK_JAVA_OPTIONS=-Xshare:auto uses 'other flags'
+                echo changed >$JAR
+                uses stale
+                """;
+        Process bash =
+                new ProcessBuilder("bash", "-c", uses).directory(root.toFile()).start();
+        assertThat(bash.inputReader(StandardCharsets.UTF_8).lines())
+                .containsExactly(
+                        "missing: SharedArchiveFile",
+                        "present: AOTCache",
+                        "command: SharedArchiveFile",
+                        "other JDK: SharedArchiveFile",
+                        "other flags: SharedArchiveFile",
+                        "stale: SharedArchiveFile");
+    }
+
+    @Test
     void scriptFailsWithAnExplanationIfJavaIsMissingOrTooOld() throws Exception {
         says(
                 NO_JAVA,
