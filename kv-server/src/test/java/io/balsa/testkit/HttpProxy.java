@@ -180,7 +180,13 @@ public final class HttpProxy implements AutoCloseable {
 
         /** Responds in the proxy's own name. */
         public void reject(int status) throws IOException {
-            write(socket, List.of("HTTP/1.1 " + status + " Proxy", "Content-Length: 0"), "");
+            respond(status, "");
+        }
+
+        /** Responds with this text, encoded as UTF-8. */
+        public void respond(int status, String text) throws IOException {
+            String body = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+            write(socket, List.of("HTTP/1.1 " + status + " Proxy", "Content-Length: " + body.length()), body);
         }
 
         public boolean isOpen() {

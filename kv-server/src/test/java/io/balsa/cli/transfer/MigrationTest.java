@@ -22,6 +22,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.json.JsonObject;
 import io.balsa.process.Ports;
+import io.balsa.testkit.HttpProxy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,6 +33,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,24 @@ final class MigrationTest {
             return etcd.call(Methods.RANGE, single("none").build()).getHeader().getRevision();
         }
 
+        /**
+         * Starts a proxy for the JSON gateway. The hook receives the method and body of each call, and returns the JSON
+         * of a response or an error, or null to forward the call.
+         */
+        HttpProxy proxy(BiFunction<String, String, @Nullable String> hook) throws IOException {
+            return new HttpProxy((request, client) -> {
+                if (!request.path().startsWith("/v3/")) {
+                    client.reject(404);
+                    return;
+                }
+                String json = hook.apply(request.path().substring("/v3/".length()), request.body());
+                EtcdClient.Reply reply = json == null
+                        ? etcd.post(request.path(), request.body())
+                        : new EtcdClient.Reply(json.contains("\"header\"") ? 200 : 500, json);
+                client.respond(reply.status(), reply.body());
+            });
+        }
+
         @Override
         public void close() {
             etcd.close();
@@ -118,7 +139,7 @@ final class MigrationTest {
     /** Runs the action between the import's writes and its verification, which is its second listing of Balsa. */
     private Result migrateWhile(Runnable action) throws IOException {
         AtomicInteger listings = new AtomicInteger();
-        try (GatewayProxy proxy = new GatewayProxy(target.etcd, (method, body) -> {
+        try (HttpProxy proxy = target.proxy((method, body) -> {
             if (body.contains("\"revision\":\"0\"") && listings.incrementAndGet() == 2) {
                 action.run();
             }
@@ -189,8 +210,8 @@ final class MigrationTest {
                 1, "{\"code\":14,\"message\":\"etcdserver: no leader\"}",
                 3, "{\"code\":8,\"message\":\"etcdserver: mvcc: database space exceeded\"}");
         AtomicInteger writes = new AtomicInteger();
-        try (GatewayProxy proxy = new GatewayProxy(
-                target.etcd, (method, body) -> method.equals("kv/txn") ? errors.get(writes.incrementAndGet()) : null)) {
+        try (HttpProxy proxy =
+                target.proxy((method, body) -> method.equals("kv/txn") ? errors.get(writes.incrementAndGet()) : null)) {
             run(source.url, proxy.url()).failed(4, "space exceeded", "the import is incomplete");
         }
         assertThat(migrate().succeeded().out()).contains("172 created", "128 unchanged");
@@ -217,7 +238,7 @@ final class MigrationTest {
             source.write("large" + i, "v".repeat(1 << 20));
         }
         List<JsonObject> requests = new CopyOnWriteArrayList<>();
-        try (GatewayProxy proxy = new GatewayProxy(source.etcd, (method, body) -> {
+        try (HttpProxy proxy = source.proxy((method, body) -> {
             requests.add(JsonObject.parse(body.getBytes(StandardCharsets.UTF_8)));
             return null;
         })) {
@@ -239,7 +260,7 @@ final class MigrationTest {
     void logsInAgainWhileItsTokenIsRejected(String error, @TempDir Path directory) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         AtomicInteger logins = new AtomicInteger();
-        try (GatewayProxy proxy = new GatewayProxy(source.etcd, (method, body) -> {
+        try (HttpProxy proxy = source.proxy((method, body) -> {
             if (method.equals("auth/authenticate") && body.contains("\"secret\"")) {
                 return "{\"header\":{},\"token\":\"" + logins.incrementAndGet() + "\"}";
             }

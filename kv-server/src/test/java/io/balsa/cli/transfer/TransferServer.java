@@ -21,6 +21,7 @@ import java.util.TreeMap;
 /** A real server in this process, and the command line for it. */
 final class TransferServer implements AutoCloseable {
     final String url;
+    final int port;
     final BalsaClient client;
     private final LocalNode server;
 
@@ -40,6 +41,7 @@ final class TransferServer implements AutoCloseable {
         server = new LocalNode(directory, "n1");
         server.start(options);
         url = server.url;
+        port = server.httpPort;
         client = server.client().build();
     }
 

@@ -11,6 +11,7 @@ import io.balsa.cli.transfer.TransferServer.Result;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
+import io.balsa.testkit.HttpProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,8 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,27 +159,53 @@ final class TransferTest {
         assertThat(get("b").valueText()).isEqualTo("new");
     }
 
+    /** Imports the key {@code a} through a proxy, which passes the first write to {@code firstWrite}. */
+    private static Result loadThroughProxy(HttpProxy.Handler firstWrite, String... options) throws IOException {
+        AtomicBoolean written = new AtomicBoolean();
+        try (HttpProxy proxy = new HttpProxy((request, client) -> {
+            if (!request.path().startsWith("/v1/kv")) {
+                client.reject(404); // Prevents the client from discovering the server.
+            } else if (request.method().equals("POST") && !written.getAndSet(true)) {
+                firstWrite.handle(request, client);
+            } else {
+                client.forward(server.port, request);
+            }
+        })) {
+            List<String> arguments =
+                    Stream.concat(Stream.of("import", "-"), Stream.of(options)).toList();
+            Result result =
+                    TransferServer.run(proxy.url(), line("a", "imported").getBytes(UTF_8), arguments);
+            assertThat(written).as("the write passed the proxy: %s", result).isTrue();
+            return result;
+        }
+    }
+
+    private static HttpProxy.Handler putFirst(String value) {
+        return (request, client) -> {
+            server.client.put("a", value);
+            client.forward(server.port, request);
+        };
+    }
+
     @Test
     void importReplacesAConcurrentlyWrittenKeyOnlyWithTheOverwriteOption() throws IOException {
-        try (WriteProxy proxy = new WriteProxy(server.url, () -> server.client.put("a", "concurrent"), false)) {
-            proxy.load(line("a", "imported")).failed(3, "written by another client during the import");
-        }
+        loadThroughProxy(putFirst("concurrent")).failed(3, "written by another client during the import");
         assertThat(get("a").valueText()).isEqualTo("concurrent");
-        try (WriteProxy proxy = new WriteProxy(server.url, () -> server.client.put("a", "again"), false)) {
-            assertThat(proxy.load(line("a", "imported"), "--overwrite")
-                            .succeeded()
-                            .out())
-                    .contains("1 overwritten");
-        }
+        assertThat(loadThroughProxy(putFirst("again"), "--overwrite")
+                        .succeeded()
+                        .out())
+                .contains("1 overwritten");
         assertThat(get("a").valueText()).isEqualTo("imported");
     }
 
     @Test
     @Tag("extended")
     void importSucceedsWithoutWritingTwiceWhenAWriteResponseIsLost() throws IOException {
-        try (WriteProxy proxy = new WriteProxy(server.url, () -> {}, true)) {
-            assertThat(proxy.load(line("a", "x")).succeeded().out()).contains("1 created");
-        }
+        Result result = loadThroughProxy((request, client) -> {
+            client.send(server.port, request).close();
+            client.close();
+        });
+        assertThat(result.succeeded().out()).contains("1 created");
         assertThat(get("a").version()).isOne();
     }
 

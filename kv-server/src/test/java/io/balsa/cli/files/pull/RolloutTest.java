@@ -9,6 +9,7 @@ import io.balsa.cli.files.FilesServer.Run;
 import io.balsa.cli.files.SharedServer;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
+import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -154,11 +156,24 @@ final class RolloutTest extends SharedServer {
         assertReloads("first bad", "first fixed", "second fixed");
     }
 
+    /** Starts a proxy that, once {@code stalled} is set, delivers nothing more to the watches that are already open. */
+    private HttpProxy stallingProxy(AtomicBoolean stalled) throws IOException {
+        return new HttpProxy((request, client) -> {
+            boolean isEarlierWatch = request.path().startsWith("/v1/watch") && !stalled.get();
+            client.relay(client.send(server.node.httpPort, request), () -> {
+                if (isEarlierWatch && stalled.get()) {
+                    Thread.sleep(Long.MAX_VALUE); // Closing the proxy interrupts this.
+                }
+            });
+        });
+    }
+
     @Test
     void hostWithALaggingWatchSkipsAReplacedChange() throws Exception {
         server.put("p/a", "bad");
         Semaphore lockEvents = new Semaphore(0);
-        try (StalledWatchProxy proxy = new StalledWatchProxy(server.node.url);
+        AtomicBoolean stalled = new AtomicBoolean();
+        try (HttpProxy proxy = stallingProxy(stalled);
                 BalsaClient lagging = server.node
                         .client()
                         .endpoints(proxy.url())
@@ -173,6 +188,7 @@ final class RolloutTest extends SharedServer {
                                 server.client, "web", "second", RolloutLock.YEAR, lockEvents::release, message -> {}),
                         message -> {})) {
             assertThat(puller.step()).isNull();
+            stalled.set(true);
             server.put("p/a", "fixed");
             lockEvents.acquire();
             assertThat(puller.step()).isNotNull();
