@@ -3,6 +3,7 @@
 # A step, or any program it runs, reports a skipped check by printing a line that starts with "SKIPPED: ".
 # shellcheck disable=SC2034 # The steps use these variables.
 set -Eeuo pipefail
+source .ci/lib/fail.bash
 
 : "${CI_RESULTS:?start steps with .ci/run STEP}"
 STEP=${0##*/}
@@ -16,11 +17,6 @@ SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 PROCESS_TESTS='io/balsa/process/*Test.java,io/balsa/advice/*Test.java'
 
 trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
-
-fail() {
-  echo "FAILED: $*" >&2
-  exit 1
-}
 
 skip() { echo "SKIPPED: $*"; }
 

@@ -1,10 +1,8 @@
 # shellcheck shell=bash
 # Functions shared by the container tests. Sourced, not run.
 
-fail() {
-  printf 'FAILED: %s\n' "$*" >&2
-  exit 1
-}
+# shellcheck source=.ci/lib/fail.bash
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/fail.bash"
 
 # await SECONDS WHAT COMMAND…: until the command succeeds.
 await() {

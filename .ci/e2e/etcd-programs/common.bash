@@ -4,6 +4,8 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../../.." && pwd)
+# shellcheck source=.ci/lib/fail.bash
+source "$root/.ci/lib/fail.bash"
 # shellcheck source=deploy/local/ports.bash
 source "$root/deploy/local/ports.bash"
 work=$(mktemp -d)
@@ -33,11 +35,6 @@ clean_up() {
 trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
-
-fail() {
-  echo "FAILED: $*" >&2
-  exit 1
-}
 
 # check FUNCTION: runs it, and reports its name. Any failing command in it ends the script.
 check() {
