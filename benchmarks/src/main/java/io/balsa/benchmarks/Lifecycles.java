@@ -4,13 +4,13 @@ import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
-import io.balsa.benchmarks.light.BalsaStoreClient;
-import io.balsa.benchmarks.light.EtcdStoreClient;
-import io.balsa.benchmarks.light.StoreClient;
-import io.balsa.benchmarks.light.ZooKeeperStoreClient;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Lifecycle;
 import io.balsa.benchmarks.report.Results;
+import io.balsa.benchmarks.store.BalsaStoreClient;
+import io.balsa.benchmarks.store.EtcdStoreClient;
+import io.balsa.benchmarks.store.StoreClient;
+import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -85,10 +85,10 @@ final class Lifecycles {
 
     static StoreClient.Factory lightClients(MeasuredSystem system) throws IOException {
         return switch (system.driver()) {
-            case BALSA_CLIENT -> BalsaStoreClient::new;
+            case BALSA_CLIENT -> BalsaStoreClient::application;
             case JETCD, LIGHT_GRPC -> EtcdStoreClient.at(Address::clientUrl);
             case LIGHT_GRPC_ON_BALSA -> EtcdStoreClient.at(BalsaServers::etcdUrl);
-            case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::new;
+            case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::application;
             default -> throw new IOException("its client does not support this measurement");
         };
     }

@@ -2,10 +2,10 @@ package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Cluster;
-import io.balsa.benchmarks.light.StoreClient;
 import io.balsa.benchmarks.report.Results;
 import io.balsa.benchmarks.report.RoundTripCount;
 import io.balsa.benchmarks.report.Spread;
+import io.balsa.benchmarks.store.StoreClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,10 +10,10 @@ import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Results;
 import io.balsa.benchmarks.report.Spread;
 import io.balsa.benchmarks.report.WatchLatency;
-import io.balsa.benchmarks.watch.PinnedBalsa;
-import io.balsa.benchmarks.watch.PinnedClient;
-import io.balsa.benchmarks.watch.PinnedEtcd;
-import io.balsa.benchmarks.watch.PinnedZooKeeper;
+import io.balsa.benchmarks.store.BalsaStoreClient;
+import io.balsa.benchmarks.store.EtcdStoreClient;
+import io.balsa.benchmarks.store.PinnedClient;
+import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import io.balsa.benchmarks.watch.WatchTrial;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -101,10 +101,10 @@ final class WatchLatencies {
 
     private static PinnedClient.Factory clients(MeasuredSystem system) throws IOException {
         return switch (system.driver()) {
-            case BALSA_CLIENT -> PinnedBalsa::new;
-            case JETCD, LIGHT_GRPC -> server -> new PinnedEtcd(server.clientUrl());
-            case LIGHT_GRPC_ON_BALSA -> server -> new PinnedEtcd(BalsaServers.etcdUrl(server));
-            case ZOOKEEPER_ASYNC -> PinnedZooKeeper::new;
+            case BALSA_CLIENT -> BalsaStoreClient::pinned;
+            case JETCD, LIGHT_GRPC -> server -> EtcdStoreClient.pinned(server.clientUrl());
+            case LIGHT_GRPC_ON_BALSA -> server -> EtcdStoreClient.pinned(BalsaServers.etcdUrl(server));
+            case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::pinned;
             default -> throw new IOException(system.name() + " does not support this measurement");
         };
     }

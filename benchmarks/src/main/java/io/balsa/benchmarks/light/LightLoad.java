@@ -2,6 +2,7 @@ package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.light.Sample.Outcome;
 import io.balsa.benchmarks.light.Sample.Series;
+import io.balsa.benchmarks.store.StoreClient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

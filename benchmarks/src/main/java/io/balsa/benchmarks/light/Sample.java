@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.light;
 
+import io.balsa.benchmarks.store.StoreClient;
+
 /**
  * One call, or one inspection of a cache.
  *

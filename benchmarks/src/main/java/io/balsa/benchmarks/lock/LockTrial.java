@@ -2,7 +2,6 @@ package io.balsa.benchmarks.lock;
 
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.driver.DriverKind;
-import io.balsa.benchmarks.light.StoreClient;
 import io.balsa.benchmarks.load.Acks;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
@@ -15,6 +14,8 @@ import io.balsa.benchmarks.load.Window;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Spread;
+import io.balsa.benchmarks.store.Session;
+import io.balsa.benchmarks.store.StoreClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

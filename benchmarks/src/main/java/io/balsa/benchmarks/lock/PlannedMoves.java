@@ -3,6 +3,7 @@ package io.balsa.benchmarks.lock;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Spread;
+import io.balsa.benchmarks.store.Session;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;

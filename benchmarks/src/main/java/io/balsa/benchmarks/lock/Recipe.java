@@ -3,10 +3,11 @@ package io.balsa.benchmarks.lock;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.driver.DriverKind;
-import io.balsa.benchmarks.light.BalsaStoreClient;
-import io.balsa.benchmarks.light.EtcdStoreClient;
-import io.balsa.benchmarks.light.StoreClient;
-import io.balsa.benchmarks.light.ZooKeeperStoreClient;
+import io.balsa.benchmarks.store.BalsaStoreClient;
+import io.balsa.benchmarks.store.EtcdStoreClient;
+import io.balsa.benchmarks.store.Session;
+import io.balsa.benchmarks.store.StoreClient;
+import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,9 +37,9 @@ enum Recipe {
     Session open(String servers, Duration ttl) {
         List<String> addresses = List.of(servers.split(",", -1));
         return switch (this) {
-            case BALSA -> new BalsaSession(addresses, ttl);
-            case ETCD -> new EtcdSession(addresses, ttl);
-            case ZOOKEEPER -> new ZooKeeperSession(addresses, ttl);
+            case BALSA -> BalsaStoreClient.session(addresses, ttl);
+            case ETCD -> EtcdStoreClient.session(addresses, ttl);
+            case ZOOKEEPER -> ZooKeeperStoreClient.session(addresses, ttl);
         };
     }
 
@@ -52,9 +53,9 @@ enum Recipe {
 
     StoreClient.Factory holders() {
         return switch (this) {
-            case BALSA -> BalsaStoreClient::new;
+            case BALSA -> BalsaStoreClient::application;
             case ETCD -> EtcdStoreClient.at(Address::clientUrl);
-            case ZOOKEEPER -> ZooKeeperStoreClient::new;
+            case ZOOKEEPER -> ZooKeeperStoreClient::application;
         };
     }
 

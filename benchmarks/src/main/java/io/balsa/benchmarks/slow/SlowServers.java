@@ -7,12 +7,12 @@ import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
-import io.balsa.benchmarks.light.BalsaStoreClient;
-import io.balsa.benchmarks.light.EtcdStoreClient;
-import io.balsa.benchmarks.light.StoreClient;
-import io.balsa.benchmarks.light.ZooKeeperStoreClient;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.slow.Experiment.Subject;
+import io.balsa.benchmarks.store.BalsaStoreClient;
+import io.balsa.benchmarks.store.EtcdStoreClient;
+import io.balsa.benchmarks.store.StoreClient;
+import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,9 +153,9 @@ public final class SlowServers implements Callable<Integer> {
             case ZOOKEEPER -> new ZooKeeperServers(zooKeeperJars, "java", "-Xmx1000m");
         };
         StoreClient.Factory clients = switch (system) {
-            case BALSA -> BalsaStoreClient::new;
+            case BALSA -> BalsaStoreClient::application;
             case ETCD -> EtcdStoreClient.at(Address::clientUrl);
-            case ZOOKEEPER -> ZooKeeperStoreClient::new;
+            case ZOOKEEPER -> ZooKeeperStoreClient::application;
         };
         String setup = (servers.version() + " " + servers.options(Tuning.DEFAULT)).strip() + "; " + machine;
         return new Subject(system == Store.BALSA ? balsaName : servers.name(), setup, servers, clients);

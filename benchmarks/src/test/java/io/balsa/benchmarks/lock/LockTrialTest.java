@@ -2,7 +2,7 @@ package io.balsa.benchmarks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.benchmarks.light.StoreClient;
+import io.balsa.benchmarks.store.StoreClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.light;
+package io.balsa.benchmarks.store;
 
 import io.balsa.benchmarks.cluster.Address;
 import java.time.Duration;

@@ -1,10 +1,10 @@
-package io.balsa.benchmarks.lock;
+package io.balsa.benchmarks.store;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** One client of a system, with the election recipe that the system's client library provides. */
-interface Session extends AutoCloseable {
+public interface Session extends AutoCloseable {
     /** The timeout of a call, which is the longest that Balsa accepts. */
     long TIMEOUT_SECONDS = 60;
 
