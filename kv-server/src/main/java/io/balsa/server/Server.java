@@ -376,6 +376,7 @@ public final class Server implements AutoCloseable {
                                 config.id(), store.openFiles(config.dataDirectory()), raftThread::dataMissing),
                         quarantine,
                         () -> peers.identity().maintain(vitals.reports()::clusterUuidOf));
+        raftThread.setLeaseClockPaused(true); // This server may become the leader before its ports are open.
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();
@@ -391,6 +392,7 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         listeners.close();
         await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
+        raftThread.setLeaseClockPaused(false);
         vitals.start(
                 vertx,
                 new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),

@@ -76,7 +76,7 @@ public final class RaftLoop {
     private final int leaderChangeTicks;
     private final int reconnectTicks;
     final int heartbeatTicks;
-    private final LeaseClock leaseClock;
+    final LeaseClock leaseClock;
     private final HistoryTrimmer trimmer;
     private final VersionActivation versions;
     private final Proposals proposals;

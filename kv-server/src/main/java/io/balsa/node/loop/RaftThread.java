@@ -101,6 +101,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         });
     }
 
+    /** Stops or resumes counting time toward lease expiry. */
+    public void setLeaseClockPaused(boolean paused) {
+        loop.leaseClock.setPaused(paused);
+    }
+
     private void scheduleTick() {
         long delayNanos = nextTick - loop.nanoClock.getAsLong();
         schedule(this::tick, delayNanos > 0 ? delayNanos : TICK_NANOS);

@@ -32,6 +32,7 @@ public final class LeaseClock {
     private final Raft raft;
     private final KvStateMachine stateMachine;
     private final HistoryStamper stamper;
+    private volatile boolean isPaused;
     private boolean wasLeader;
     private long lastTurnNanos;
     /** The time that was measured but not yet proposed to the log. */
@@ -48,6 +49,11 @@ public final class LeaseClock {
         this.stateMachine = stateMachine;
     }
 
+    /** Stops or resumes counting time, which must not count while clients cannot connect. Thread-safe. */
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
     /**
      * Counts the time since the previous iteration of the Raft loop, and replicates it if due. Called before the
      * iteration's first proposal.
@@ -61,7 +67,7 @@ public final class LeaseClock {
             lastProposedIndex = 0;
             return;
         }
-        if (wasLeader) {
+        if (wasLeader && !isPaused) {
             unreplicatedNanos += Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX);
         }
         wasLeader = true;

@@ -101,6 +101,18 @@ final class LeaseClockTest {
         assertThat(write(new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
     }
 
+    @Test
+    void timeWhilePausedIsNotCounted() {
+        long lease = grant(1_000);
+        loop.leaseClock.setPaused(true);
+        pass(5_000);
+        loop.leaseClock.setPaused(false);
+        pass(900);
+        assertThat(isAlive(lease)).isTrue();
+        pass(200);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
     /** The leader in between may have counted the same period. */
     @Test
     void timeFromAnEarlierTermIsNotCounted() {
