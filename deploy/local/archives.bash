@@ -14,16 +14,18 @@ port_is_used() {
   fi
 }
 
-# Creates the class archives if they are missing or older than the jar.
+# Creates the class archives if they are missing or older than the jar, or if this JVM lacks its AOT cache.
 make_class_archives() {
-  local server command
+  local server command cache
   server=$(class_archive server)
   command=$(class_archive command)
-  [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR ]] || return 0
+  cache=$(aot_cache) || true
+  [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR || ($cache && ! -f $cache) ]] || return 0
   printf 'creating class archives for faster startup (takes up to a minute, once per build and JVM)\n' >&2
   rm -f "$server" "$command" "${server%.jsa}"-*.aot
   # The archives only speed up startup, so a failure is ignored. A signal, however, aborts the whole script.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130
+  [[ -z $cache ]] || touch "$cache" 2>/dev/null || true # An empty cache records a failure, which is then not repeated.
 }
 
 # Starts a two-server cluster, sends it requests and stops it. The first server writes its class archive to $1, and the client

@@ -149,7 +149,7 @@ common_flags() {
   archive=$(class_archive "$1")
   # Java 24 and later warn about lmdbjava's use of sun.misc.Unsafe. Older JVMs may not know this flag.
   ((JAVA_MAJOR < 24)) || FLAGS+=(--sun-misc-unsafe-memory-access=allow)
-  if [[ $1 == server ]] && cache=$(aot_cache) && [[ -f $cache && -r $cache ]]; then
+  if [[ $1 == server ]] && cache=$(aot_cache) && [[ -s $cache && -r $cache ]]; then
     FLAGS+=("-XX:AOTCache=$cache" "${AOT_OPTS[@]}")
   elif [[ -f $archive ]]; then
     # The class archive halves a server's startup time. A JVM that cannot use the archive starts without it.

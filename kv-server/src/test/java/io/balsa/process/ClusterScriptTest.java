@@ -298,7 +298,12 @@ final class ClusterScriptTest {
                 uses() { echo "$1: $(launch_code "${2:-server}" | grep -oE 'AOTCache|SharedArchiveFile')"; }
                 touch $JAR "$(class_archive server)" "$(class_archive command)"
                 uses missing
-                touch "$(aot_cache)"
+                source deploy/local/archives.bash
+                record_class_archives() { echo recording; touch "$1" "$2"; }
+                make_class_archives
+                make_class_archives
+                uses failed
+                echo trained >"$(aot_cache)"
                 uses present
                 uses command get
                 JAVA_MAJOR=26 uses 'other JDK'
@@ -311,6 +316,8 @@ final class ClusterScriptTest {
         assertThat(bash.inputReader(StandardCharsets.UTF_8).lines())
                 .containsExactly(
                         "missing: SharedArchiveFile",
+                        "recording",
+                        "failed: SharedArchiveFile",
                         "present: AOTCache",
                         "command: SharedArchiveFile",
                         "other JDK: SharedArchiveFile",
