@@ -181,6 +181,7 @@ final class PeerHandshakeTest extends TransportFixture {
 
         get(second.transport.close());
         servers.remove(second);
+        await().until(() -> !first.transport.isConnectedTo(N2));
         HostAndPort moved = freeAddress();
         Server back = new Server(N2, "home", moved, addresses);
         first.awaitConnected(N2);
