@@ -33,8 +33,8 @@
   (teardown! [_ _])
   (close! [_ _] (balsa/close! client)))
 
-;; Wraps a generator, and ends it once (conclusive? history) is true. The first check happens at the time check-at, and
-;; further checks follow every five seconds.
+;; Wraps a generator, and ends it once (conclusive? history) is true. The predicate is first called when the test's time
+;; passes check-at (in nanoseconds), and then every five seconds.
 (defrecord UntilConclusive [conclusive? check-at history generator]
   gen/Generator
   (op [this test ctx]

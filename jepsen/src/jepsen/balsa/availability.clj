@@ -26,8 +26,8 @@
     (assoc op :type :ok)))
 
 (defn- served
-  "Returns a sorted map with an entry for each successful probe. The key is the probe's start time. The value is the earliest
-  time at which a probe succeeded, among the probes that started at or after that start time."
+  "Takes the successful probes, and returns a sorted map. For each probe's start time t, the map has the earliest completion
+  time of all probes that started at or after t."
   ^TreeMap [probes]
   (let [served (TreeMap.)]
     (reduce (fn [earliest {:keys [time invoked]}]

@@ -77,8 +77,8 @@
       {:f :transfer, :value {:from from, :to to, :amount (random/between 1 20)}})))
 
 (defn workload
-  "Returns the workload. For each server in the cluster, the final phase adds two reads of all accounts: a transaction and a
-  listing."
+  "Returns the workload. The final phase reads all accounts with a transaction and with a listing, and repeats both reads as
+  many times as there are servers."
   [{:keys [nodes]}]
   {:client (->BankClient nil)
    :generator generator

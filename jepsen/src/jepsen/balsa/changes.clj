@@ -1,7 +1,7 @@
 (ns jepsen.balsa.changes
   "Checks that watchers receive every change that matches their selectors exactly once and in order, and that the changes of
   one revision arrive together. The expected changes are the acknowledged writes plus all changes that any watcher received.
-  A watcher reports what it received as steps; see jepsen.balsa.watch/steps."
+  The events that a watcher received are recorded as steps, such as [:changes revision {…}]; see jepsen.balsa.watch/steps."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
@@ -55,9 +55,9 @@
     [revision by-key]))
 
 (defn- state-wrong
-  "Checks the keys that a watcher received in a :state step, and returns those whose version is not the newest as of the
-  step's revision. A key may be missing from the step if the key was deleted, or if an attempt to delete it had an unknown
-  outcome."
+  "Checks a :state step, which lists the keys that exist at a revision. Returns the keys that are missing, or whose version
+  is not the newest at that revision. A key is allowed to be missing if it was deleted, or if an attempt to delete it had an
+  unknown outcome."
   [{:keys [by-key maybe-deleted]} selectors revision part]
   (for [[key versions] by-key
         :let [[newest value] (first (rsubseq versions <= revision))

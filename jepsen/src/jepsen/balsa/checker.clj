@@ -50,9 +50,9 @@
    :by-error (frequencies (keep :error (history/completions history)))})
 
 (defn faults
-  "Checks the nemesis operations. The result is invalid if a nemesis operation found an anomaly, such as an incomplete
-  backup. Otherwise, the result is :unknown if a requested kind of fault has no proof that it took effect, a nemesis
-  operation failed, or the run was aborted."
+  "Checks the nemesis operations. The result is invalid if one of them found an anomaly, such as an incomplete backup.
+  Otherwise, the result is :unknown if a requested kind of fault has no proof of its effect, if a nemesis operation failed,
+  or if the run was aborted."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

@@ -10,8 +10,8 @@
   (invoke! [client test op] "Performs the operation; returns it with :type :ok, :fail or :info."))
 
 (defn server
-  "Returns the value to pass as `server` to the functions of jepsen.balsa.kv. This is the first of these that the test has:
-  its :java client, its :nginx-url, the result of its :connect function (for another API), or the node's URL."
+  "Returns the `server` argument for the functions of jepsen.balsa.kv. In order of preference, this is the test's :java
+  client, its :nginx-url, the result of its :connect function (used for the etcd API), or the node's URL."
   [test node]
   (or (:java test) (:nginx-url test) ((:connect test db/url) test node)))
 

@@ -35,8 +35,8 @@
     (spit file (str offset "\n"))))
 
 (defn command
-  "Resets the node's clock offset. Returns the command, wrapped so that it runs under libfaketime and reads its clock offset
-  from the node's offset file."
+  "Resets the node's clock offset, and returns the command wrapped to run under libfaketime. The process reads its offset
+  from the file that turn! writes."
   [test node command]
   (turn! test node right)
   (concat ["env"

@@ -26,9 +26,9 @@
   300)
 
 (def ^:private server-controls
-  "Bugs in the server, mostly from io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug, each with the workload and
-  faults that must detect it. If two independent safeguards prevent the same anomaly, the control plants one bug in each, and
-  its name consists of both bug names, joined by a plus sign."
+  "The controls for server bugs, each with the workload and faults that must expose the bug. Most bugs come from
+  io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug. A name with a plus sign combines two bugs, which is needed if
+  two independent safeguards prevent the same anomaly."
   [["a retry is applied again" "idempotency" []]
    ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
    ["the leader counts entries that it is still flushing" "register" [:power-held]]
@@ -37,8 +37,8 @@
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
-   ;; If a checkpoint already includes the writes that the lagging follower lacks, this bug halts the other servers instead
-   ;; of losing data, which does not count as a detection. The short time limit leaves time for more attempts.
+   ;; This bug lets a lagging follower be elected. If the other servers have already checkpointed the writes that it lacks,
+   ;; they halt instead of losing data, and a halt does not count as a detection. Short runs allow more attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -50,7 +50,8 @@
    ["a transaction checks only its last condition" "txn" []]
    ["a watch can resume in the middle of a revision" "watch" []]
    ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
-   ;; This control needs restarts: until a server restarts, it serves recent changes from memory, not from the history.
+   ;; This control needs restarts, because a server replays recent changes from memory. The bug is in reading the stored
+   ;; history, which the server does only after a restart.
    ["a replay takes an omitted value from a newer record" "history" [:restart]]
    ["a former lock holder's fencing token is accepted" "lock" []]
    ["lease time includes the time between a server's terms as leader" "lease" [:pause]]
@@ -108,8 +109,8 @@
           (str/split bug #" \+ ")))
 
 (defn- patch!
-  "Applies a patch to the copy of a source file in the directory, and returns the copy's path. Creates the copy unless an
-  earlier patch has already done so."
+  "Copies a source file into the directory, unless an earlier patch has already done so, and applies the patch to that copy.
+  Returns the copy's path."
   [directory [file snippet replacement]]
   (let [target (io/file directory file)
         source (slurp (first (filter File/.exists (cons target (map #(io/file % file) sources)))))
@@ -142,9 +143,8 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Returns whether a run's results show that the control's bug was detected. The checker named by the control's :found-by (by
-  default :workload) must have returned an invalid result. If the control lists :anomalies, that checker must also have
-  reported at least one of those anomalies."
+  "Returns whether a run detected the control's bug: the checker named by :found-by (default :workload) must have returned an
+  invalid result. If the control lists :anomalies, that result must also include at least one of them."
   [{:keys [anomalies found-by] :or {found-by :workload}} results]
   (let [result (found-by results)]
     (and (false? (:valid? result))

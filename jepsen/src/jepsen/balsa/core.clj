@@ -77,8 +77,8 @@
         (recur (invoke! test client process {:f :probe, :value n}) (inc n))))))
 
 (defn- probe-steadily!
-  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate, without waiting for responses. A client
-  that waited would send fewer requests to a slow server, and thus hide the server's inability to sustain a steady load."
+  "Sends :patient? (long-timeout) probes to the servers in turn, at a fixed rate. Does not wait for responses, because
+  waiting would reduce the load on a slow server, and so hide that the server cannot keep up."
   [{:keys [faults nodes threads] :as test} running?]
   (let [clients (mapv #(client/open! (availability/->Prober nil) test %) nodes)
         interval-ms (if (some flushes/faults (keys faults)) 40 500)]
@@ -151,9 +151,9 @@
     processes))
 
 (defn- run-all!
-  "Runs all phases of the test. Returns nil, or the exception's message if an ex-info aborted the test. The final operations
-  come from :final-generator, or from a sequence of :final-phases. Each of those phases starts when all threads have finished
-  the previous phase."
+  "Runs the workload with its faults, ends the faults, and runs the final operations. These come from :final-generator, or
+  from the :final-phases, each of which starts when all threads have finished the previous one. Returns nil, or the
+  exception's message if an ex-info aborted the test."
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)

@@ -7,7 +7,7 @@
 (def ^:private examples-max 10)
 
 (defn record!
-  "Adds the servers' new failures to the history."
+  "Records in the history any unexpected server exits and logged errors since the previous call."
   [{:keys [db history]}]
   (locking (:monitors db)
     (doseq [[node ^FailureMonitor monitor] @(:monitors db)

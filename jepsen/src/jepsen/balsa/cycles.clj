@@ -10,8 +10,8 @@
   A cycle means that no serial order explains the history. The kinds of its edges determine the anomaly.")
 
 (def ^:private circles
-  "The cycle anomalies, most severe first, each as [name required-edge-kind other-allowed-kinds]. G-single has exactly one
-  :rw edge."
+  "The cycle anomalies, most severe first. Each is [name first-kind other-kinds]: the cycle has one edge of first-kind, and
+  its remaining edges are of other-kinds. For example, G-single has exactly one :rw edge."
   (let [plain [["G0" :ww #{:ww}]
                ["G1c" :wr #{:ww :wr}]
                ["G-single" :rw #{:ww :wr}]
@@ -25,10 +25,10 @@
   1000)
 
 (defn- clock-edges
-  "Returns edges that encode the real-time order of the operations. To keep the number of edges linear in the number of
-  operations, each completion is represented by a :moment node, which has an edge to the next :moment. Each operation has an
-  edge to the :moment of its own completion, and an edge from the last :moment before its invocation. An operation with an
-  unknown outcome counts as never completed."
+  "Returns edges that encode the real-time order of the operations. Linking every pair of operations would take too many
+  edges, so the completions form a chain of :moment nodes instead. Each operation has an edge to the :moment of its own
+  completion, and an edge from the last :moment before its invocation. An operation with an unknown outcome counts as never
+  completed."
   [ops]
   (let [ended (sort (map :index (remove #(= :info (:type %)) ops)))
         moments (into (sorted-set) ended)]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.db
-  "Manages the cluster under test, whose servers are separate processes started from the executable jar. A test of another
-  system overrides :launch, :status and :probe-server."
+  "Manages the cluster under test, whose servers are separate processes started from the executable jar. To run etcd instead
+  of Balsa, a test supplies its own :launch, :status and :probe-server functions."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -21,10 +21,10 @@
 (def ^:private patience-ms 180000)
 
 (defn cluster
-  "Returns the state of a cluster on this network. :room is a semaphore that allows two faults at a time. The atoms include:
+  "Returns the state of a cluster on this network. The semaphore :room limits the concurrent faults to two. Atoms include:
     :processes  a map from each node to its server process
     :down       the set of nodes that were stopped on purpose
-    :away       a map from a reason, such as :wiped, to [node ...] for a node that must stay down, or to [] during a repair
+    :away       the nodes that must stay down, by reason, as in {:wiped [node disk-id]}; has :repairing [] during a repair
     :corrupt    the set of nodes that may report a corrupt store
     :counted    a map with the most recent readings of the nemesis's traffic counters
     :confirmed  the set of faults that are known to have taken effect"
@@ -114,7 +114,7 @@
   "Returns the nodes whose processes have exited unexpectedly."
   [test]
   (let [down (get-in test [:db :down])]
-    ;; Reads :down twice, because another fault may start or kill the node between two of these checks.
+    ;; Reads :down before and after alive?, because a fault may start or kill the node concurrently.
     (remove #(or (@down %) (alive? test %) (@down %)) (:nodes test))))
 
 (defn- last-words

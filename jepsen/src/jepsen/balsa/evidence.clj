@@ -19,8 +19,8 @@
         (keys faults)))
 
 (defn leader-changes
-  "Returns the records of leader changes: each record whose :leader-term is higher than all earlier ones. Omits the initial
-  leader, and any change before the first fault."
+  "Returns the history records that show a new leader: those whose :leader-term exceeds that of all earlier records. Omits
+  the initial leader, and any change before the first fault."
   [history]
   (let [start (:index (first (filter :fault history)) -1)]
     (->> (filter :leader-term history)
@@ -40,9 +40,9 @@
       (seq stopped) (str "these operations never succeeded after the faults: " (vec stopped)))))
 
 (defn checker
-  "Counts successful operations, confirmed faults and leader changes, and returns :unknown if they are insufficient evidence.
-  Enough operations must succeed after every kind of fault has taken effect and, if a leader change is expected, after the
-  first leader change. Operations marked :final? do not count towards that requirement."
+  "Counts successful operations, confirmed faults and leader changes, and returns :unknown if there are too few. Each kind of
+  fault must have taken effect, and the leader must have changed if a change is expected. After all of that has happened,
+  clients must have been served again; see lacking-service. Operations marked :final? do not count as such service."
   [test history]
   (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
         faults (filter (comp seq :proof) (history/nemesis-ops history))

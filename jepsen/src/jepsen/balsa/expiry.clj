@@ -22,7 +22,7 @@
 
 (defn- native-leases
   "Returns the lease functions for Balsa's native API: :put! writes a key with a new lease, and :keep-alive! renews a lease.
-  A test of another API provides its own version of this function as :leases."
+  The etcd workloads replace this function by setting :leases in the test."
   [test node]
   (let [url (db/url test node)]
     {:put! (fn [key value ttl-ms] (:lease (kv/request! url "PUT" (str "/v1/kv/" key "?ttl=" ttl-ms "ms") {:body value})))

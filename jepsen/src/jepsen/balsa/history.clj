@@ -58,7 +58,8 @@
             (sort-by :index (vals open))))))
 
 (defn complete-until
-  "Returns the start time of the earliest pending operation, or the time of the last record if none is pending."
+  "Returns the time up to which the history is complete: the start of the earliest pending operation, or the time of the last
+  record if no operation is pending."
   [history]
   (transduce (comp (filter #(= :never-ended (:error %))) (map (comp :time :invoked)))
              min (:time (peek history) 0) (completions history)))

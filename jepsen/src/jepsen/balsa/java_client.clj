@@ -18,8 +18,8 @@
 (def ^:private batches-min 10)
 
 (defn- deadline
-  "Returns the options for a client call. They set the deadline to kv/*timeout-ms* if that is longer than the client's
-  default deadline, and are otherwise empty."
+  "Returns the options for a client call: a deadline of kv/*timeout-ms* if that exceeds the client's default deadline, and
+  otherwise no options."
   ^"[Lio.balsa.client.CallOption;" []
   (if (< default-deadline-ms kv/*timeout-ms*)
     (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*)))
@@ -105,8 +105,8 @@
                            :without-sessions (:without-sessions test)})}))
 
 (defn- join!
-  "Assigns the calling thread to a client in the pool that has fewer than `sharing` threads, and returns that client. Creates
-  a new client if there is no such client."
+  "Returns a client from the pool that fewer than `sharing` threads use, and increments its thread count. Adds a new client
+  to the pool if there is no such client."
   [pool sharing test]
   (locking pool
     (let [shared (or (some #(when (< 0 @(:threads %) sharing) %) @pool)
@@ -140,9 +140,8 @@
         (some-> (:balancer shared) balancer/close!)))))
 
 (defn check-batches
-  "Counts the batches that the servers reported, and returns :unknown if batches were expected but too few were served.
-  Batches are expected if enough threads share a client and the workload makes gets or puts, the only calls that the client
-  batches."
+  "Counts the batch requests that the servers served, and returns :unknown if there were fewer than batches-min. That minimum
+  applies only if enough threads share a client and the workload makes gets or puts, the only calls that the client batches."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
         batches (reduce + (map (comp :value peek) (vals by-process)))

@@ -5,8 +5,8 @@
      :type :ok, :revision 19, :version 3, :create-revision 2, :mod-revision 19}
 
   :type is :ok for a definite result (with :conflict true if a condition failed), :fail if the call had and will have no
-  effect, and :info if the outcome is unknown. jepsen.balsa.linearizable checks calls regardless of how the workload used
-  them.
+  effect, and :info if the outcome is unknown. One workload operation may make several calls, and
+  jepsen.balsa.linearizable checks the individual calls.
 
   The `server` argument of the functions below is a base URL. To use another API, pass a function instead, which takes a
   call, performs it and returns its result."
@@ -38,8 +38,8 @@
       .build))
 
 (def real-addresses
-  "Maps each unreachable host:port that a server advertises to the server's real address, so that the harness can follow
-  redirects."
+  "Maps advertised addresses to real ones, both as host:port. In some tests, a server advertises an unused port or a relay
+  instead of its real address. The harness uses this map to follow redirects directly to the server."
   (atom {}))
 
 (def authorization
@@ -47,8 +47,9 @@
   (atom nil))
 
 (defn- elsewhere
-  "Returns a copy of the request for the redirect's target. Redirects are followed manually, because JDK 17's client does
-  not cancel the first request's timer, which later closes a connection that another request is using."
+  "Returns a copy of the request for the redirect's target. Redirects are followed manually because of a bug in JDK 17's
+  HttpClient: after a redirect, the original request's timeout still fires, and closes a connection that another request may
+  be using."
   ^HttpRequest [^HttpRequest request ^HttpResponse response]
   (let [every-header (reify BiPredicate (test [_ _ _] true))
         target (.resolve (.uri request) ^String (.get (.firstValue (.headers response) "Location")))

@@ -28,8 +28,8 @@
 
 (defn- advertisement!
   "Returns the --advertise-http arguments for the server at this address, or nil if it needs none. Behind a proxy or nginx,
-  the server advertises an unused port, so that clients cannot bypass the proxy. Otherwise, with the :lost-responses fault,
-  the server advertises the address of the relay that drops some of its responses. Also records the real address in
+  the server advertises an unused port, so that clients cannot bypass the proxy. With direct connections and the
+  :lost-responses fault, it advertises the relay that drops some of its responses. In both cases, records the real address in
   kv/real-addresses."
   [{:keys [relays via]} node address]
   (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]

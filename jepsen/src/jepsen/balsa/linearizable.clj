@@ -99,15 +99,14 @@
       {:valid? :unknown, :calls (count calls), :why (str "the search gave up: " verdict)})))
 
 (def ^:private detours-max
-  "Limits the search while a run is still in progress. For each key, the search may visit this many states, plus one state
-  for each call in the history. A run therefore ends early only for violations that are cheap to find."
+  "Limits the search in wrong-already?, which runs while a test is in progress. For each key, the search may visit this many
+  states, plus one for each call in the history. Violations that are more expensive to find are left to the final check."
   5000)
 
 (defn counter-example
-  "Takes calls that are not linearizable, and returns a small counterexample, or nil if none is found. In the result,
-  :answers lists a few calls whose responses contradict each other. :other-writes is the number of other writes to the same
-  keys, up to the time of those responses, which may or may not have taken effect. See
-  io.balsa.linearizability.CounterExample."
+  "Takes calls that are not linearizable, and returns a small counterexample, or nil if none is found. Its :answers are a few
+  calls whose responses contradict each other. Its :other-writes counts the remaining writes to the same keys up to that
+  time; the contradiction holds whether or not they took effect. See io.balsa.linearizability.CounterExample."
   [calls]
   (let [calls (judged calls)
         {:keys [history ids]} (judged-history calls)]

@@ -52,9 +52,9 @@
     (not= element (last (for [[f key v] (steps (writers added)) :when (= [:append k] [f key])] v)))))
 
 (defn- edges
-  "Returns the dependency edges for jepsen.balsa.cycles. An element that no read returned is ordered after all elements of
-  its list that were read, provided that the element's transaction is known to have taken effect. This is known if the
-  transaction was acknowledged, or if a read returned another element that it appended."
+  "Returns the dependency edges for jepsen.balsa.cycles. An element that appears in no read must come after the longest list
+  that was read for its key. Such an element yields edges only if its transaction certainly took effect: the transaction was
+  acknowledged, or a read returned another of its elements."
   [lists reads writers]
   (let [seen (set (for [[k list] lists, element list] [k element]))
         seen-in-part (into #{} (map (comp :index writers)) seen)
@@ -85,9 +85,9 @@
                [what (vec (take shown-max (distinct (map #(vec (take 2 %)) found))))]))))
 
 (defn- anomalies
-  "Returns a map of the anomalies by name. The map covers the anomalies from orders-unclear, :G1a (aborted read), :G1b
-  (intermediate read) and :internal (a read contradicts its own transaction). If there are none of these, returns the most
-  severe cycle, or nil."
+  "Returns a map of the anomalies by name: those from orders-unclear, :G1a (aborted read), :G1b (intermediate read) and
+  :internal (a read contradicts its own transaction). If there are none of these, returns the most severe dependency cycle,
+  or nil if there is no cycle."
   [ops reads writers]
   (let [lists (longest reads)
         unclear (orders-unclear lists reads writers)

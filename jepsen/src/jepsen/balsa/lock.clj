@@ -107,14 +107,15 @@
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
 (defn- certain-until
-  "Returns the time until which a lock was certainly held. This is normally the result of believed-until. If one of the
-  holder's writes succeeded, the time is extended, if necessary, to the moment at which the holder started writing."
+  "Returns the time until which a lock was certainly held: the result of believed-until or, if a write succeeded, the time at
+  which the holder started writing, whichever is later. A successful write proves that the lock was still held then."
   [{:keys [writes writing] :as hold}]
   (cond-> (believed-until hold)
     (and writing (some number? writes)) (max writing)))
 
 (defn- looks-while-held
-  "Returns a [query hold] pair for each query that began and ended while its lock was certainly held."
+  "Finds the queries for a lock's holder that began and ended while the lock was certainly held. Returns [query hold] pairs,
+  where `hold` is the operation that held the lock."
   [holds looks]
   (let [by-start (update-vals (group-by (comp first :value) holds) #(into (sorted-map) (map (juxt :got identity)) %))]
     (for [{[lock] :value, :keys [asked got] :as look} looks

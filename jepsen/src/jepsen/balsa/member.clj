@@ -4,8 +4,8 @@
             [jepsen.balsa.register :as register]))
 
 (def ^:private more-time-s
-  "How long a run may exceed its time limit to become conclusive. A server is removed or wiped only while all servers are up
-  to date, and on a slow machine they rarely catch up between two kills."
+  "How long a run may exceed its time limit to become conclusive. This is long, because a server is removed or wiped only
+  while all servers are up to date, which is rare if the :kill fault also runs on a slow machine."
   360)
 
 (defn workload

@@ -116,7 +116,8 @@
   (kill! test op (:nodes test)))
 
 (def ^:private no-quorum-ms
-  "The minimum time for which a majority stays down. It exceeds the time that a request on the etcd port waits for a leader."
+  "The minimum time for which a majority stays down. It is longer than a request on the etcd port waits for a leader, so that
+  such requests fail."
   8000)
 
 (defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]

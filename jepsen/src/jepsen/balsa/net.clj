@@ -53,7 +53,8 @@
 
 (defn- ring
   "Returns the cuts that arrange the n nodes in a ring, in which each node can reach only its (quot n 4) nearest neighbours
-  on either side. With five nodes, each node can thus reach a different majority. With three nodes, every link would be cut."
+  on either side. With five nodes, each node can thus reach a different majority. Do not use this with three nodes, where it
+  would cut every link."
   [nodes]
   (let [order (random/shuffled nodes)
         n (count order)

@@ -51,7 +51,7 @@
   (try
     (.write in (prn-str form))
     (.flush in)
-    (catch IOException _ended nil))) ; answer! reports the exit.
+    (catch IOException _ended nil))) ; The program has exited; the next call of answer! reports that.
 
 (defn answer!
   "Returns the program's next response. Throws an ex-info with :type and :error if the program has exited or times out. On a

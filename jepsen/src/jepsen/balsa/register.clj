@@ -8,7 +8,8 @@
 (def ^:private keys-at-once 10)
 
 (def ^:private operations-per-key
-  "The average number of operations per key: enough to span a fault or two, but few enough for any linearizability checker."
+  "The average number of operations per key. It is high enough that a key stays in use during a fault or two, but low enough
+  that checking a key's history for linearizability is fast."
   200)
 
 (defrecord RegisterClient [server]

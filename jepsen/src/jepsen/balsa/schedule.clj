@@ -53,10 +53,10 @@
   16000)
 
 (defn- lasting-number
-  "Decides whether this round (repetition) of the fault is lasting or short. Returns nil for a short round. For a lasting
-  round, returns half the round number, which disk faults use to vary their target and delay. All rounds of a disk fault are
-  lasting until the fault is confirmed (see confirm!), and after that every second round is. With --lasting, every second
-  round of the other faults is lasting too, except for background faults."
+  "Decides whether this round (repetition) of the fault is lasting, that is, stays active for lasting-ms. If so, returns half
+  the round number, which disk faults use to vary their target and delay. Otherwise, returns nil. A disk fault is lasting in
+  every round until it is confirmed (see confirm!), and then in every second round. With --lasting, all other faults except
+  background faults are lasting in every second round."
   [{:keys [db lasting]} fault round]
   (when (if (flushes/faults fault)
           (or (even? round) (not (@(:confirmed db) fault)))
@@ -64,9 +64,9 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. Returns
-  true only if the leader has not changed yet, and this fault runs alone, apart from background faults. A lasting fault
-  always runs alone. A short fault runs alone if the :room semaphore, which admits two faults, still has a free permit."
+  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. This
+  requires that the leader has not changed yet, and that no other fault holds a permit of the :room semaphore. That is the
+  case if this fault is lasting, and so holds both permits, or if a permit is still free."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))

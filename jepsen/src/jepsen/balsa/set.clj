@@ -1,7 +1,7 @@
 (ns jepsen.balsa.set
-  "The grow-only set workload. Part of each set is stored in a single key and updated by compare-and-set. The rest has one
-  key per element, written only if absent. Every acknowledged element must appear in every later read. Elements are numbers,
-  and a new set starts when the current one is full. Some reads take a backup and read the set from it."
+  "The grow-only set workload, in which every acknowledged element must appear in every later read. Elements are numbers, and
+  are added in two ways: :add appends the element to the set's shared key by compare-and-set, and :create stores it under a
+  new key. A new set starts when the current one is full. Some reads take a backup and read the set from it."
   (:require [clojure.string :as str]
             [jepsen.balsa.backup :as backup]
             [jepsen.balsa.checker :as checker]

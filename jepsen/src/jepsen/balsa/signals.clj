@@ -10,7 +10,7 @@
     (send!)
     true
     (catch AssertionError failure
-      (Thread/sleep 1000) ; The JVM learns of the exit a little later than the kernel.
+      (Thread/sleep 1000) ; Sending can fail because of an exit that isAlive does not report yet.
       (if (.isAlive server) (throw failure) false))))
 
 (defn pause!

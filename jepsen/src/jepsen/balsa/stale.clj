@@ -1,6 +1,6 @@
 (ns jepsen.balsa.stale
   "The stale read workload. A read may be outdated, but must show its key exactly as it was at the revision in the response.
-  That revision must not include a write of the key that began only after the read had ended."
+  A read must also never reflect a write that began after the read had ended."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]

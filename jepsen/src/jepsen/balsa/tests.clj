@@ -144,7 +144,7 @@
     [workload nemesis]))
 
 (def recipes
-  "The workloads that use the Java client's recipes."
+  "The workloads that use the Java client's recipes: its locks, elections, semaphores and caches."
   ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
 
 (def recipe-matrix

@@ -48,8 +48,8 @@
       steps)))
 
 (defn place
-  "Returns the revision after which a watcher must resume once it has received these steps, or nil if the watcher must start
-  over. `after` is the watcher's position before the steps."
+  "Returns the watcher's position after these steps: the last revision that it has received in full, or nil if it must start
+  over. `after` is its position before the steps."
   [after steps]
   (reduce (fn [_ [_ revision]] revision) after steps))
 

@@ -5,7 +5,8 @@
             [clojure.test :as test]))
 
 (def ^:private default-tier
-  "The default tier: the tests of the core checkers. Loading all other namespaces takes several times as long."
+  "The test namespaces of the default tier, which cover the core checkers. The other namespaces are omitted because they take
+  several times as long to load."
   '#{jepsen.balsa.bank-test jepsen.balsa.linearizable-test jepsen.balsa.lock-test})
 
 (defn- test-namespaces

@@ -36,7 +36,8 @@
 (deftest delays-are-not-anomalies
   (are [ops] (true? (verdict (cons paused ops)))
     [(hold 3 3500 [(write 3501 2000 4) (write 4500 2000 5)])]
-    ;; Valid: the holder of token 3 was paused after acquiring the lock, so the harness learned of that acquisition late.
+    ;; Valid: token 3 seems to be granted after token 4, but only because its holder was paused before it could report the
+    ;; acquisition.
     [(hold 4 9000 [(write 9001 2000 5) (write 9500 2000 6)]) (hold 3 9100 [(write 9101 0 nil)])]
     [(hold 3 5000 [(write 5001 2000 nil :answered (nanos 9000))])]
     [(hold 3 5000 [(write 5001 2000 nil :type :info)])]

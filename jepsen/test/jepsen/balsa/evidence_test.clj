@@ -20,8 +20,8 @@
   [[:observer :info :leader nil {:leader-term term}]])
 
 (defn- check
-  "Checks a history of a cluster of `size` nodes. The history starts with a leader in term 1, followed by the records of each
-  sequence in `parts`."
+  "Runs the evidence checker for a cluster of `size` nodes with these faults. The history consists of a leader in term 1,
+  followed by the concatenated `parts`."
   [size faults parts]
   (evidence/checker {:nodes (range size), :faults (zipmap faults (repeat []))}
                     (apply history (apply concat (leader 1) parts))))

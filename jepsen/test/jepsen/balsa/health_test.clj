@@ -33,8 +33,8 @@
     (assoc op :process t :f :probe :patient? true)))
 
 (defn- reports
-  "Returns a node's health reports, one per second from `from` until before `to`. Each server is reported as up unless the
-  map `health` has another value for it."
+  "Returns a node's health reports, one for each second in (range from to). Each report shows all servers as up, except for
+  the entries in the map `health`."
   [node from to health]
   (for [t (range from to)]
     {:process :observer, :type :info, :f :health, :node node, :pid node, :time (nanos t)

@@ -11,8 +11,8 @@
   (set (for [[kind examples] result :when (vector? examples)] kind)))
 
 (defn- holder
-  "Returns an operation that held the lock in this interval.
-  By default, one attempt timed out (:abandoned), and one duplicate request failed (:repeated)."
+  "Returns an operation that held the lock in this interval. By default, one attempt to acquire the lock timed out
+  (:abandoned), and one call that was repeated while holding the lock failed (:repeated)."
   ([from to]
    (holder from to {}))
   ([from to {:keys [lock abandoned] :or {lock "a", abandoned [:deadline-exceeded]} :as more}]

@@ -30,8 +30,8 @@
 
 (defn- after
   "Returns the possible states of the register after this call, or no states if the call's response is impossible in the
-  current state. A write without a response may take effect at any later revision, and writes to other keys may have raised
-  the store's revision."
+  current state. A write without a response yields one state for each later revision up to revision-max, because writes to
+  other keys may have raised the store's revision first."
   [{:keys [f value type conflict revision] :as call} register revision-max]
   (let [shown (select-keys call [:found :version :create-revision :mod-revision :revision])]
     (cond
@@ -60,7 +60,8 @@
                (filter #(<= (:start %) first-end) calls))))))
 
 (defn- random-call
-  "Returns a random request, without its response, whose interval includes the time 10 * i."
+  "Returns the i-th call of a random history, without its response. The call starts and ends at random times around 10 * i,
+  so that it may overlap its neighbours."
   [i register]
   (let [time (* 10 i)
         interval {:id i, :key "x", :start (- time (random/below 25)), :end (+ time (random/below 25))}]
@@ -89,8 +90,8 @@
   (assoc (select-keys call [:id :key :f :value :if-match :if-none-match :start :end]) :type :info))
 
 (defn- random-history
-  "Returns random calls to one register. Some writes have no response, and some of the writes without a response have no
-  effect."
+  "Returns a linearizable history of random calls to one register. Some writes lose their response, and such a write may or
+  may not have taken effect."
   [size]
   (loop [i 1, register nothing, calls []]
     (if (< size i)

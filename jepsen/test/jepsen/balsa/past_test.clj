@@ -69,7 +69,7 @@
     (are [expected replay] (= expected (problem replay))
       nil {}
       nil {:from 1, :before {"a" [1 "1"]}, :to 4, :after {"a" [3 "2"], "b" [3 "3"]}, :changes [update-a create-b]}
-      :missed-change {:changes [create-b]} ; Yields the right final listing, but omits all changes of the key `a`.
+      :missed-change {:changes [create-b]} ; Omits all changes of the key `a`, but still yields the right final listing.
       :missed-change {:changes [create update-a delete]}
       :out-of-order {:changes [create update-a delete create-b]}
       :out-of-order {:from 1}

@@ -5,7 +5,7 @@
             [jepsen.balsa.queue :as queue]))
 
 (defn- add "Returns an acknowledged add." [& added] [:ok :add (vec added)])
-(defn- take-at "A take acknowledged at this revision." [revision & taken] [:ok :take (vec taken) {:revision revision}])
+(defn- take-at "Returns a take at this revision." [revision & taken] [:ok :take (vec taken) {:revision revision}])
 (defn- look "Returns a read of the queue that found these entries." [& left] [:ok :look (vec left)])
 
 (deftest verdicts

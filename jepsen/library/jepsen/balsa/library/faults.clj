@@ -1,5 +1,5 @@
 (ns jepsen.balsa.library.faults
-  "Wraps the Jepsen library's nemeses, and adds the records that jepsen.balsa.evidence needs."
+  "Wraps the Jepsen library's nemeses, and records the leader changes and affected nodes that jepsen.balsa.evidence needs."
   (:require [jepsen [control :as c] [db :as db] [generator :as gen] [nemesis :as nemesis]]
             [jepsen.balsa.db :as cluster]
             [jepsen.balsa.library.servers :as servers]

@@ -41,8 +41,8 @@
     .start))
 
 (defn disturbed
-  "Calls f on a new thread and returns its result. If f is still running after :after-ms, injects the :fault, if any:
-  :interrupt interrupts the thread, and :close calls close!."
+  "Calls f on a new thread and returns its result. If the map has a :fault and f is still running after :after-ms, injects
+  that fault: :interrupt interrupts f's thread, and :close calls close!."
   [{:keys [fault after-ms]} close! f]
   (let [result (promise)
         thread (spawn! #(deliver result (f)))]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.app.cacher
-  "A test application that modifies the keys under a prefix, and records the snapshots of its CachedPrefix. Each write also
-  updates the manifest, a key that lists all other keys and their values."
+  "A test application that modifies the keys under a prefix, and records snapshots of a CachedPrefix, the Java client's local
+  copy of those keys. Each write also updates the manifest, a key whose value lists all other keys and their values."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base])
   (:import (io.balsa.client BalsaClient CachedPrefix CallOption Consistency KeyValue Txn TxnCondition TxnOperation)
@@ -69,8 +69,9 @@
       {:type :fail, :error :conflict})))
 
 (defn- read!
-  "Waits until the cache reaches :revision, :wait-ms has elapsed, or the thread is interrupted. The result's :views are the
-  last snapshot of the previous read, followed by all snapshots that were recorded since."
+  "Waits until the cache reaches :revision, :wait-ms has elapsed, or the thread is interrupted. Then takes a snapshot. The
+  result's :views are the cache's snapshots since the previous read!, starting with the last snapshot that the previous read!
+  returned."
   [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
   (let [reached (try
                   (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))

@@ -7,9 +7,9 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "Runs while the candidate is the leader. Adds a map that describes this period of leadership (a term) to the :terms queue,
-  and blocks until the term's :finished promise is delivered or the candidate withdraws. If the thread is interrupted,
-  delivers the term's :interrupted promise and keeps blocking."
+  "Runs as the leader's task during one term (period of leadership). Adds the term to the :terms queue as a map of its :lease
+  and two promises, :finished and :interrupted. Then blocks until :finished is delivered or the candidate withdraws. An
+  interrupt does not end the wait; it only delivers :interrupted."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)

@@ -14,8 +14,8 @@
 (def ^:private notification-timeout-ms 30000)
 
 (defn- connect!
-  "Creates the client. If the application runs an election, also records the fencing token of each leader that onChange
-  reports."
+  "Creates the client. If the application takes part in an election, also registers an onChange listener that appends each
+  new leader's fencing token to :observed."
   [state]
   (let [{:keys [recipe resource]} @state
         client (base/connect @state)
@@ -88,16 +88,16 @@
          (base/outcome #(hash-map :type :ok, :revision (guarded-write! client lease)))))
 
 (defn- unreported-loss?
-  "Returns whether the lease has been lost, but the client failed to notify the application in time: either the future from
-  lost() did not complete, or the leader's task was not interrupted."
+  "Returns whether the lease has been lost, but the client did not notify the application within notification-timeout-ms. The
+  client must complete the future from lost() and, in an election, also interrupt the leader's task."
   [{:keys [^Lease lease interrupted]}]
   (and (not (.isAlive lease))
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
-  "Releases the grant. With :interrupt?, the releasing thread is interrupted first. A leader normally closes the election,
-  and makes one more write (:last-write) before its task returns. With :stay?, a leader instead only ends its task, and
-  remains a candidate."
+  "Releases the grant. With :interrupt?, does so on a thread whose interrupt flag is set. In an election, the leader closes
+  its LeaderElection, and makes one more write (:last-write) before its task returns. With :stay?, the leader only ends its
+  task, and remains a candidate."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}

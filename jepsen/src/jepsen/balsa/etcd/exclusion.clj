@@ -5,8 +5,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
-  "The minimum number of holders in each of two groups for a run to be conclusive: holders that had to retry their
-  acquisition, and holders that repeated the call while holding the lock and saw the repeated call fail."
+  "A run is conclusive only if at least this many holders had to retry their acquisition, and at least this many holders had
+  a repeated call fail while they held the lock."
   3)
 
 (defn- summary
@@ -15,8 +15,8 @@
   (select-keys op [:index :value :lease :abandoned :held]))
 
 (defn- may-have-waited?
-  "Returns whether a failed attempt by this holder may have waited behind another client. This requires that at least one
-  attempt failed, and that another operation may have been in the lock's queue while the holder was acquiring the lock."
+  "Returns whether one of this holder's failed attempts may have waited in the lock's queue behind another client. This is
+  the case if an attempt failed, and another operation on the same lock may have been in progress during the acquisition."
   [ops {:keys [abandoned held invoked] :as holder}]
   (and (seq abandoned)
        (some #(and (not= (:index holder) (:index %))

@@ -75,7 +75,7 @@
                          :failure (map operation else)})))
 
 (defn- found
-  "Returns the first key of a range response, or nil."
+  "Returns the first key-value pair of a range response, or nil."
   [response]
   (some-> response :kvs first item))
 
@@ -160,8 +160,9 @@
                  (concat (rest items) [nil])))))
 
 (defn watch
-  "Like jepsen.balsa.stream/watch, but for at most one selector. An etcd watch cannot send the existing keys, so a new watch
-  first lists them with a range read, unless `form` is :poll."
+  "Like jepsen.balsa.stream/watch, but for at most one selector. An etcd watch cannot send the existing keys, so if `after`
+  is nil, this function first lists them with a range read. If `form` is :poll, it skips that listing, as a native long poll
+  does."
   [url [selector] after form until]
   (let [[kind text] (some-> selector (str/split #"="))
         selected (if (= "key" kind) {:key (encode text)} (prefix-range text))]

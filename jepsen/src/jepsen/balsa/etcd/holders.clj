@@ -19,8 +19,8 @@
 (def ^:private attempts-max 6)
 
 (def lock
-  "Functions for the Lock service: :acquire and :release send requests, :revision returns the revision of a successful Lock
-  response, and :kept? checks with the servers whether the lock that the response granted is still held."
+  "The functions that use etcd's Lock service. :acquire and :release send the requests. :revision and :kept? take the
+  response of a successful :acquire: :revision returns its revision, and :kept? queries whether the lock is still held."
   {:acquire (fn [^Client client lock-name lease] (.lock (.getLockClient client) (jetcd/->bytes lock-name) lease))
    :release (fn [^Client client ^LockResponse grant] (.unlock (.getLockClient client) (.getKey grant)))
    :revision (fn [^LockResponse grant] (.getRevision (.getHeader grant)))
@@ -53,8 +53,8 @@
         :else {:abandoned (conj abandoned error)}))))
 
 (defn- repeat-call!
-  "Switches to the next server, and repeats the request zero to two times. The deadlines are 2 to 20 ms, which is about as
-  long as a commit takes. Returns the number of failed calls."
+  "Switches to the next server, and repeats the request zero to two times. The deadlines are 2 to 20 ms, about as long as a
+  commit takes, so that some calls time out while the server is processing them. Returns the number of failed calls."
   [servers request]
   (jetcd/next-server! servers)
   (count (filterv :error (repeatedly (random/below 3) #(jetcd/call! servers (random/between 2 20) request)))))
@@ -66,7 +66,8 @@
   [{:keys [release revision kept?]} servers request {:keys [grant abandoned]}]
   (let [from (history/now)
         repeated (repeat-call! servers request)]
-    ;; Sometimes holds for seconds, because an abandoned call at a paused server takes effect only when that server resumes.
+    ;; If an earlier attempt failed, sometimes holds the lock for up to three seconds. That attempt may be pending at a
+    ;; paused server, and should take effect while the lock is still held.
     (Thread/sleep (long (random/below (if (and (seq abandoned) (zero? (random/below 8))) 3000 60))))
     (let [held {:from from, :revision (revision grant), :repeated repeated, :kept? (kept? servers grant), :to (history/now)}]
       (jetcd/call! servers #(release % grant))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.etcd.passwords
-  "The jetcd lock workload with password authentication and with tokens that expire within seconds. Each thread also holds a
-  dedicated lock for the whole run, with a client that only renews the lease. jetcd never re-authenticates that client's
-  keep-alive stream, so the servers must accept renewals with an expired token."
+  "The jetcd lock workload with password authentication, and with authentication tokens that expire within seconds. Each
+  thread also holds a dedicated lock for the whole run, and renews its lease through a separate client. jetcd never refreshes
+  the token of that client's keep-alive stream, so the servers must accept renewals with an expired token."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -34,8 +34,8 @@
       (reset! user-added? true))))
 
 (defn- keep-lock!
-  "Acquires a lock and starts renewing its lease with a separate client. The result includes the atom :renewal. Each
-  successful renewal delivers the promise that this atom holds at the time."
+  "Acquires a lock and starts renewing its lease with a separate client. The result's :renewal is an atom that holds a
+  promise, which each successful renewal delivers. To wait for the next renewal, put a new promise in the atom."
   [test servers]
   (let [result! #(:result (jetcd/persist! servers #{} %))
         lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))
@@ -43,8 +43,8 @@
         renewer (jetcd/default-client test)
         renewal (atom (promise))
         errors (atom [])]
-    ;; Authenticates with a read before renewing, because jetcd abandons a lease if its first renewal takes five seconds or
-    ;; more.
+    ;; Reads a key first, so that the client logs in now. Otherwise, a slow login would delay the first renewal, and jetcd
+    ;; abandons a lease if that renewal takes five seconds or more.
     @(.get (.getKVClient renewer) (.getKey ^LockResponse grant))
     (.keepAlive (.getLeaseClient renewer) lease
                 (reify StreamObserver

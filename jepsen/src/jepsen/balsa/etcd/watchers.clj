@@ -1,6 +1,6 @@
 (ns jepsen.balsa.etcd.watchers
-  "The jetcd watch workload. Each client writes keys, and watches all of them for the whole run. The harness never resumes
-  the watch itself, but relies on jetcd. A :poll returns the entries that the listener has received since the previous poll:
+  "The jetcd watch workload. Each client writes keys, and watches all of them for the whole run. Resuming a broken watch is
+  left to jetcd. A :poll operation returns the entries that the watch's listener has received since the previous poll:
 
     [:event revision value], [:created revision] for each new stream, [:error reason], and [:ended]."
   (:require [jepsen.balsa.checker :as checker]
@@ -121,7 +121,8 @@
 
 (defn checker
   "Checks that no watch ends, and that each receives every write once and in order, except for events that jetcd itself
-  skips. If the faults include :kill-all, :quorum or :restart, the result is valid only if at least one watch was resumed."
+  skips. The faults :kill-all, :quorum and :restart should break watch streams, so with those faults the result is :unknown
+  until a watch has been resumed."
   [{:keys [faults]} history]
   (let [ops (filter #(= :ok (:type %)) (history/completions history))
         polls (group-by :watcher (filter :watcher ops))

@@ -1,13 +1,13 @@
 (ns jepsen.balsa.health.attribution
-  "Checks that, during a long fault, the servers of a healthy majority report the right health for each member in
-  /v1/cluster. A majority is healthy if its servers have no fault and can all reach each other."
+  "Checks the member health that servers report in /v1/cluster during a long fault. Only reports from a healthy majority are
+  checked: a majority whose servers have no fault and can all reach each other."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.health.periods :as periods]
             [jepsen.balsa.history :as history]))
 
 (def ^:private detection-time
-  "The time that the servers are allowed for detecting a fault. It is measured from the first successful write in a period
-  (see jepsen.balsa.health.periods), because only writes reveal a disk fault."
+  "How long the servers may take to detect a fault. Only writes reveal a disk fault, so this time starts at the first
+  successful write after the cluster's state changed."
   (* 5 periods/second-nanos))
 
 (def ^:private wrong-time-max (* 5 periods/second-nanos))
@@ -38,16 +38,16 @@
                  [node (if (seq causes) (set (mapcat health-by-fault causes)) health-without-fault)])))))
 
 (defn- lasting?
-  "Returns whether a sequence of consecutive reports is long enough, in both number and duration, to count as a violation if
-  all of the reports are wrong."
+  "Returns whether there are at least reports-min reports, and they span at least wrong-time-max. Shorter runs of wrong
+  reports are tolerated."
   [reports]
   (and (<= reports-min (count reports))
        (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
 
 (defn- with-evidence
-  "Returns the period with two additions: :expected has the acceptable health values for each node, and :series has a
-  sequence of health reports for each server in a healthy majority. Returns nil if the period cannot be checked, because the
-  expected health is uncertain, no write succeeded, or no server sent enough reports."
+  "Adds :expected and :series to the period. :expected maps each node to its acceptable health values. :series has one
+  sequence of health reports per server of a healthy majority. Returns nil if the period cannot be checked: if the expected
+  health is uncertain, no write succeeded, or no server sent enough reports."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))

@@ -15,8 +15,8 @@
   (< outage-max (- end start)))
 
 (defn- healthy-spans
-  "Merges consecutive periods into one span for as long as the same majority stays healthy, so that a series of short faults
-  is checked too. Omits the periods without a healthy majority."
+  "Returns the time spans in which one majority was continuously healthy. A span can cover several consecutive periods, so
+  that a series of short faults is also long enough to be checked."
   [all]
   (->> all
        (reduce (fn [spans {:keys [end epoch] :as period}]

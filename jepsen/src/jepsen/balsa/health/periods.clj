@@ -1,11 +1,11 @@
 (ns jepsen.balsa.health.periods
-  "Finds the periods of a history in which the state of the cluster is certain and constant. A period has:
+  "Finds the periods of a history in which the set of active faults is known and does not change. A period has:
 
     :start, :end  times in nanoseconds
     :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting (no health report yet)
     :cuts         the links that are cut, each as [from to]
-    :epoch        a counter. If two consecutive periods have the same epoch, a server that is healthy in both was also
-                  healthy between them."
+    :epoch        a counter that increases whenever servers may have been disturbed between two periods. If two consecutive
+                  periods have the same epoch, a server that is healthy in both was also healthy between them."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.history :as history]
@@ -52,10 +52,10 @@
                            machine-stall))))
 
 (defn- certain?
-  "Returns whether the cluster's state is known well enough to check. Returns a falsy value during a nemesis operation or a
+  "Returns whether the cluster's state is known well enough to check. The state is uncertain during a nemesis operation or a
   machine stall, while links are slow, while a node is being replaced or repaired, and after a server or a nemesis operation
-  has failed. The same applies during a proxy partition in a test with the :member or :wipe fault, because rejoining servers
-  bypass the proxies."
+  has failed. With the :member or :wipe fault, it is also uncertain during a partition made with proxies, because a server
+  that has rejoined the cluster bypasses the proxies."
   [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
   (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.nemesis.damage
   "Corrupts one file on each server of a minority. A server that detects the corruption must quarantine its store and catch
-  up. Balsa's guarantees exclude corruption that looks like a crash, so this fault never flips bits or zeroes pages in LMDB's
-  meta pages or in log/tail."
+  up from its peers. This fault never flips bits or zeroes pages in LMDB's meta pages or in log/tail: such corruption looks
+  like a write that a crash interrupted, so Balsa does not guarantee to detect it."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.crashes :as crashes]
@@ -52,8 +52,8 @@
   (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
 
 (defn- index-of-new-write
-  "Writes a key, and returns the leader's last log index after that write, or nil on failure. A damaged server can reach this
-  index only by replicating after its restart."
+  "Writes a key, and returns the leader's last log index after that write, or nil on failure. The write is newer than the
+  damage, so a damaged server that reaches this index has caught up since its restart."
   [test]
   (when-let [leader (db/leader test)]
     (try

@@ -1,14 +1,15 @@
 (ns jepsen.balsa.nemesis.lag
   "A fault that gives a server with an outdated log the best chance to be elected. A follower is killed and misses some
-  writes. Then all other servers are killed, and the follower is restarted first. The other servers forget which entries were
-  committed since their last checkpoint, so only Raft's election restriction protects those entries."
+  writes. Then all other servers are killed, and the follower is restarted first. After their restart, the other servers no
+  longer know which entries were committed since their last checkpoint. Those entries survive only if the servers deny their
+  votes to a candidate with an outdated log (Raft's election restriction)."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
 (def ^:private lag-ms
-  "How long the other servers accept writes without the follower. This is short, so that a checkpoint rarely includes those
-  writes."
+  "How long the other servers accept writes without the follower. This is short, so that a checkpoint rarely records those
+  writes as committed; see the namespace's docstring."
   150)
 
 (defmethod nemesis/invoke! :restart-lagging-first [{:keys [nodes] :as test} op]

@@ -30,8 +30,8 @@
                  (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
-  "Waits until the node is a voter whose data directory ID differs from `old-disk`, and returns the fault's :proof. Calls
-  absent! on each poll in which the node is not listed as a member."
+  "Waits until the node is a voter again with a new data directory, whose ID differs from `old-disk`. Returns the fault's
+  :proof. While waiting, calls absent! whenever the node is missing from the member list."
   [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.nemesis.power
   "Power cuts, in which disks lose everything that was not flushed. Implements the faults :power and :power-held; the latter
-  blocks some disks' flushes before the cut. Each fault alternates between affecting all servers and a random subset,
-  starting with all servers."
+  blocks some disks' flushes before the cut. Even-numbered rounds of either fault affect all servers, and odd-numbered rounds
+  affect a random subset."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
@@ -24,7 +24,8 @@
   to have failed."
   [test nodes]
   (let [disks (select-keys (:disks test) nodes)
-        ;; Unlike in a real power cut, the servers keep running briefly after their disks fail.
+        ;; Unlike in a real power cut, the servers keep running briefly after their disks fail, so their errors and exits are
+        ;; ignored.
         dark (crashes/ignoring test nodes (fn []
                                             (swap! (get-in test [:db :down]) into nodes)
                                             (let [dark (disk/cut-power! disks)]

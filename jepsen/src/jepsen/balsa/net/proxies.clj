@@ -13,7 +13,7 @@
                         (.port ^TcpProxy (links [from to])))))
   (command [_ _ command] command)
 
-  ;; Blocks this direction both on connections that the sender opened and on those that the receiver opened.
+  ;; Data from `from` to `to` can travel on connections that either node opened, so this cuts one direction of both proxies.
   (cut! [_ from to]
     (.cut ^TcpProxy (links [from to]) TcpProxy$Direction/FORWARD)
     (.cut ^TcpProxy (links [to from]) TcpProxy$Direction/BACK))

@@ -6,8 +6,8 @@
     :replay  {:from 10, :before {key version}, :to 15, :after {key version}, :changes [[revision key value previous]]}
 
   A replay lists all keys at two revisions, and watches the changes in between. A replay that has a :node reads the complete
-  history from that server. The acknowledged writes and all observed versions form one timeline per key, with which every
-  read must agree. A write with an unknown outcome is part of the timeline only if it was observed."
+  history from that server. For each key, the checker builds a timeline from the acknowledged writes and all observed
+  versions, and every read must agree with it. A write with an unknown outcome is included only if it was observed."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
@@ -86,9 +86,9 @@
             (assoc :index index, :from from, :to to))))
 
 (defn- lost?
-  "Returns whether an operation was rejected because its revision was unavailable. This is an anomaly, because the workload
-  reads only revisions that exist, and stays within the history's limits. A rejection because history is off also counts,
-  except for a stale read, whose server may not yet have applied the command that turned history on."
+  "Returns whether an operation failed because its revision was unavailable or history was off. Both are anomalies, because
+  the workload turns history on and reads only revisions that must still exist. The exception is a stale read, which may find
+  history off if its server has not yet applied the command that turned it on."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))

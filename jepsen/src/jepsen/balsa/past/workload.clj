@@ -17,8 +17,8 @@
 (def ^:private key-count 12)
 (def ^:private page-size 4)
 (def ^:private span-max
-  "Two limits, in revisions: how far a replay from an old revision may extend, and how far behind the newest revision a
-  recent read or replay may start."
+  "The maximum number of revisions that a replay of old changes covers. Also the maximum distance from the newest revision at
+  which a read or replay of recent changes starts."
   100)
 (def ^:private setup-attempts 1800)
 

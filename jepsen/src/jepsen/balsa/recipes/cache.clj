@@ -1,7 +1,7 @@
 (ns jepsen.balsa.recipes.cache
-  "The workload for the Java client's CachedPrefix. Each write changes a few keys, and a manifest that lists all keys with
-  their values. A view (a snapshot of the cache) is therefore consistent only if it matches its own manifest, regardless of
-  which writes succeeded."
+  "The workload for the Java client's CachedPrefix. Each write atomically changes a few keys and updates the manifest, a key
+  that lists all other keys with their values. A view (a snapshot of the cache) is therefore consistent only if it matches
+  its own manifest, regardless of which writes succeeded."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -42,8 +42,8 @@
 
 (defn- read!
   "Injects the operation's fault, if any, and collects the cache's views. Normally waits a limited time for the cache to
-  reach the newest acknowledged write. If the fault's stage is :waiting, waits instead for a revision that the cache will
-  never reach, so that the fault is certain to hit the wait."
+  reach the newest acknowledged write. For a [:waiting …] fault, waits instead for a revision that the cache will never
+  reach, so that the application is still waiting when the fault is injected."
   [host newest {{[stage kind] :fault, :keys [last?]} :value, :as op}]
   (let [ask! #(merge op (program/ask! (host/program! host) [:read %]))
         catch-up! #(ask! {:revision @newest, :wait-ms %})]
@@ -105,9 +105,9 @@
          (not= revision (:revision write)))))
 
 (defn check-cache
-  "Checks that every view is a state that the store had, that no cache goes back in time, and that each cache includes all
-  writes up to the revision that it reports. Without anomalies, the result is :unknown unless the caches showed at least two
-  different states."
+  "Checks that every view (cache snapshot) is a state that the store had, that no cache's revision decreases, and that each
+  cache includes all writes up to the revision that it reports. Without anomalies, the result is :unknown unless the caches
+  showed at least two different states."
   [_test history]
   (let [done (history/completions history)
         {writes :write, reads :read} (group-by :f done)

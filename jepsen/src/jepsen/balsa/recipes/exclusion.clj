@@ -8,8 +8,8 @@
             [jepsen.balsa.spans :as spans]))
 
 (def expiry-ms
-  "The time within which a lease must expire if it is not renewed, counting only time in which the cluster is available. This
-  is at least twice the TTL in each of the lock, election and semaphore workloads."
+  "The time within which a lease must expire if it is not renewed, counting only time in which the cluster is available. The
+  value is at least twice the TTL of every workload that uses this checker."
   10000)
 
 (defn rejected?
@@ -23,21 +23,23 @@
   (some :alive? writes))
 
 (defn certain-time
-  "Returns [begin end key] for the interval in which a client certainly considered its grant alive. The interval begins at
-  the acquisition. It ends at the start of the last write before which the client reported the grant as alive."
+  "Returns [begin end key] for the interval in which a client certainly considered its grant alive. The client reports before
+  each write whether the grant is alive, so the interval runs from the acquisition to the start of the last write that is
+  marked :alive?."
   [{:keys [key got writes]}]
   [got (reduce max got (map :asked (filter :alive? writes))) key])
 
 (defn- unnoticed?
-  "Returns whether a grant ended without the client noticing in time: a write was rejected within a sixth of the TTL after
-  the client had reported the grant as alive. The client considers a lease lost after two thirds of the TTL, which leaves a
-  safety margin of one third. Clock drift of 10% on both the client and the server reduces that margin to a sixth."
+  "Returns whether a grant ended without the client noticing in time: the client reported the grant as alive, but a write was
+  rejected less than a sixth of the TTL later. That must not happen, because the client considers a lease lost after 2/3 of
+  the TTL. Even if both clocks drift by 10%, the margin until the server expires the lease is 0.9 - 2/3 * 1.1 = 1/6 of the
+  TTL."
   [ttl-ms {:keys [alive? asked answered] :as write}]
   (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
 
 (defn- ended-early?
-  "Returns whether the servers rejected a write at a time when the lease should still have been valid, according to an
-  earlier result of remaining(). Ignores writes made after the client was closed."
+  "Returns whether the servers rejected a write before the expiry time that the client had reported through
+  Lease.remaining(). Ignores writes made after the client was closed."
   [{:keys [writes]}]
   (let [promised (reduce max 0 (for [{:keys [asked remaining]} writes :when (some-> remaining pos?)] (+ asked remaining)))]
     (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
@@ -45,8 +47,8 @@
 (defn- blocked?
   "Returns whether an acquisition failed with an unexpected error, or took longer than expiry-ms. The time counts from the
   request or from the last kill of an application, whichever is later, and excludes the time in which the servers did not
-  respond (:stalled). This check applies only to acquisitions in the final phases, in which live clients hold their grants
-  only briefly."
+  respond (:stalled). Use this only for the final phases, in which only a killed client's unexpired lease can cause a long
+  wait."
   [tries {:keys [error asked got stalled] :or {stalled 0}}]
   (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
                 (or gave time))

@@ -27,7 +27,7 @@
   [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
 
 (def ^:private slow-faults
-  "The faults that are injected one at a time, because each can block the other clients for a TTL."
+  "The application faults that are injected one at a time, because each can block the other clients until a lease expires."
   [[:holding :pause] [:holding :cut] [:holding :close]])
 
 (def ^:private later-faults
@@ -35,8 +35,9 @@
   [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
 
 (defn- poll!
-  "Polls f until its result satisfies done?, or until exclusion/expiry-ms has elapsed, and returns the last result. Only the
-  pauses after successful calls count as elapsed time. If f throws an ex-info, retries for up to long-wait-ms in total."
+  "Polls f until its result satisfies done?, or until exclusion/expiry-ms has elapsed, and returns the last result. Time
+  spent on failed calls does not count towards that limit, because leases may not expire while the cluster is unavailable. If
+  f throws an ex-info, retries for up to long-wait-ms in total."
   [f done?]
   (let [end (+ (System/currentTimeMillis) long-wait-ms)]
     (loop [left exclusion/expiry-ms]
@@ -51,8 +52,9 @@
               (recur (if result (- left poll-ms) left))))))))
 
 (defn- with-stalls
-  "Calls f while another thread polls the application's server. Returns the result of f with :stalled added: the nanoseconds
-  during which the polling made no progress, because requests were slow or failed, or because the thread waited for the CPU."
+  "Calls f, and returns its result with :stalled added: an estimate, in nanoseconds, of how long the cluster was unavailable
+  during the call. To measure this, another thread polls the application's server. All time that this thread loses to slow or
+  failed requests, or to waiting for the CPU, counts as stalled."
   [{:keys [granted]} {:keys [server]} f]
   (let [start (history/now)
         done (promise)
@@ -100,8 +102,8 @@
                       write))))
 
 (defn- use!
-  "Makes the holder write, write again and release its grant. Injects the operation's :fault if its stage is :holding;
-  a killed holder stops after the first write. Returns the grant with its :writes and release time (:gave)."
+  "Tells the holder to write twice and then release its grant. Injects a [:holding …] fault, if the operation has one; a
+  killed holder stops after the first write. Returns the grant with its :writes and release time (:gave)."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
         stay? (contains? #{:pause :cut :drop} kind)

@@ -5,9 +5,9 @@
             [jepsen.balsa.program :as program]))
 
 (defn open!
-  "Starts the application with a single endpoint: the node, nginx, or a load balancer for all nodes. If the node is the
-  test's first node, the application's client defaults to stale reads. This checks that locks, caches and the other recipes
-  do not depend on the client's default consistency."
+  "Starts the application with a single endpoint: the node, nginx, or a load balancer for all nodes. Applications on the
+  test's first node use stale reads by default, to verify that locks, caches and the other recipes are correct regardless of
+  the client's default consistency."
   [{:keys [nginx-url nodes via] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))

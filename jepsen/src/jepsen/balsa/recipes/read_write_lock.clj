@@ -11,7 +11,8 @@
             [jepsen.balsa.spans :as spans]))
 
 (def ^:private settings
-  "The recipe's settings. :permits is 1, because one holder is enough to block the others in the final phases."
+  "The recipe's settings. :permits is the number of holders that holding/final-phases uses to block the other clients. It
+  does not limit the number of readers."
   {:recipe :read-write-lock, :resource "index", :permits 1, :ttl-ms 5000, :clients 4})
 
 (defn- writer?
@@ -21,8 +22,8 @@
 
 (defn- read?
   "Returns whether an operation acquires the read lock instead of the write lock. The choice is random, except in the final
-  phases. In those phases, only clients with a :holding fault acquire the read lock, so that the other clients, as writers,
-  must wait for them."
+  phases. There, the client that gets a [:holding …] fault is a reader, and all other clients are writers that must wait for
+  it."
   [{:keys [final?], [stage] :fault}]
   (if final? (= :holding stage) (pos? (random/below 3))))
 
@@ -33,8 +34,8 @@
 
 (defn- effects
   "Returns [first-revision last-revision key] for the span of revisions in which a grant certainly existed, or nil. A
-  writer's span runs from its first to its last successful write. It cannot start at the fencing token, because a writer
-  receives the token before it waits for the readers."
+  writer's span runs from its first to its last successful write. The fencing token is also a revision, but it is too early
+  for the start: a writer receives its token first, and then waits for the readers to finish."
   [{:keys [key writes] :as hold}]
   (if (writer? key)
     (when-let [revisions (seq (keep :revision writes))]
