@@ -33,7 +33,7 @@ export async function checkBrokenJson(server) {
   await press('Save');
   await isSaved('{"pool": 20}');
 
-  // The confirmation applies only to the text that caused the warning.
+  // Changing the text after a warning resets the warning, so different invalid JSON must be confirmed again.
   await save('{"pool": 30');
   await warning.waitFor();
   await editor.fill('pool: 30');

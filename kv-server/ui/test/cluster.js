@@ -72,7 +72,7 @@ export async function ask(server, method, target, body = null, headers = {}) {
   const request = { method, body, headers: isDeduplicated ? { 'Idempotency-Key': randomUUID(), ...headers } : headers };
   let url = urlOf(server) + target;
   for (let left = TRIES; ; left--) {
-    // fetch would drop the Authorization header when it follows a redirect to the new leader.
+    // Follows redirects manually, because fetch would drop the Authorization header on a redirect to the leader.
     const response = await fetch(url, { ...request, redirect: 'manual' });
     const text = await response.text();
     if (response.ok) {

@@ -11,7 +11,7 @@ const KEY = 'cross-site';
 
 after(() => browser.close());
 
-// Browsers send Sec-Fetch-Site to the first host, but not to the second.
+// Over plain HTTP, browsers send the Sec-Fetch-Site header to 127.0.0.1, but not to balsa.test, so both cases are tested.
 for (const host of ['127.0.0.1', 'balsa.test']) {
   test(`a page of another site cannot write to ${host}`, () => checkCrossSiteWrites('n1', host));
 
@@ -30,8 +30,8 @@ async function serve(host, listener) {
 }
 
 /**
- * Starts a proxy that replaces the Host header, as nginx does by default. It records the response status of each POST,
- * because a page of another site cannot read it.
+ * Starts a proxy that replaces the Host header, as nginx does by default. The proxy records the response status of each POST,
+ * because the browser hides that status from the cross-site page that sent the request.
  *
  * @param {string} host
  * @param {string} target

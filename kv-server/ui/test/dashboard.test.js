@@ -20,7 +20,7 @@ const NASTY = '<img src=x onerror="alert(1)"><script>alert(2)</script>';
 const NASTY_KEY = '<img src=x onerror=alert(3)>';
 const VIEWS = ['#cluster', '#keys', '#locks'];
 
-/** @type {string} The ID of a follower. Using a follower also tests the extra hop to the leader. */
+/** @type {string} The ID of a follower. The tests use a follower, so that they also cover forwarding to the leader. */
 let follower;
 
 before(async () => {

@@ -107,8 +107,9 @@ export async function getEvenIfStale(path, parameters) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
-  // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. An HTML form cannot send this
-  // content type, so the server's check for cross-site requests accepts it even if a proxy changes the Host header.
+  // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. Another site cannot send this
+  // content type without a CORS preflight, so the server accepts the request as same-origin even if a proxy changes the Host
+  // header.
   const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
   return parse(await response.text());

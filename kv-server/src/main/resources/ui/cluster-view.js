@@ -14,8 +14,8 @@ import { setTitle } from './title.js';
 
 const EVERY_MILLIS = 2_000;
 /**
- * How often the election history is reloaded while the term is unchanged. The details of an election can arrive after the term
- * has changed, for example from a server that was down.
+ * How often the election history is reloaded while the term is unchanged. Reloading is needed because details of an election can
+ * arrive late, for example from a server that was down.
  */
 const ELECTIONS_EVERY_MILLIS = 10_000;
 

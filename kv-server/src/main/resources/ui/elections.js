@@ -38,8 +38,8 @@ export function electionList() {
 }
 
 /**
- * Computes how long each leadership lasted. A leadership ends with the leader's last message before the next election, or at the
- * current time if no election has followed.
+ * Computes how long each election's winner remained the leader. That period ends with the leader's last message before the next
+ * election, or at the current time if no election has followed.
  *
  * @param {Election[]} elections sorted newest first
  * @param {Cluster} cluster
@@ -54,8 +54,8 @@ function withTimes(elections, cluster) {
     }
     const wasMissed = election.leader !== null && election.durationMillis === null;
     const ledMillis = election.leader && !wasMissed && until !== null ? until - Date.parse(election.at) - (election.durationMillis ?? 0) : null;
-    // The time at which the previous leader lost leadership is unknown if no reachable server saw this election, or if the
-    // election was triggered by a server starting.
+    // Sets the end of the previous leader's period, for the next (older) item. That time is unknown if no reachable server saw
+    // this election, or if a server's startup triggered the election.
     until = wasMissed || election.trigger === 'started' ? null : Date.parse(election.at) - Math.max(0, (election.leaderlessMillis ?? 0) - (election.durationMillis ?? 0));
     return { election, ledMillis, isPreVote: false, isNow: election.term === cluster.term && election.leader !== null && election.leader === cluster.leader };
   });

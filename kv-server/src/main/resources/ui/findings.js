@@ -1,4 +1,4 @@
-/** Lists the cluster's health findings, most urgent first. */
+/** Lists the problems (findings) that the cluster's health check reports, most urgent first. */
 
 import { el, rows, text } from './dom.js';
 

@@ -66,7 +66,7 @@ export function time(date) {
 
 /**
  * Formats the time of a key's version, including milliseconds. A user may copy this time into a command that reads the key as of
- * that time. Without the milliseconds, the command would return an earlier version.
+ * that time, and a time truncated to seconds would select an earlier version.
  *
  * @param {Date} date
  */

@@ -122,7 +122,8 @@ export class KeyVersions {
 }
 
 /**
- * Keeps the older pages that the user has opened, if they are contiguous with the new first page.
+ * Returns the reloaded first page, followed by the older versions that the user has already loaded. Returns only the first page
+ * if there could be a gap between the two.
  *
  * @param {VersionPage} first
  * @param {VersionPage | null} loaded

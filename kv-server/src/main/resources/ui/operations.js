@@ -70,8 +70,8 @@ export class OperationHistory {
   }
 
   /**
-   * Formats a percentile as the upper bound of its histogram bucket, or as the lower bound for the last, unbounded bucket. The
-   * value is not interpolated, because the distribution within a bucket is unknown.
+   * Formats a latency percentile as the upper bound of its histogram bucket, such as `≤ 5 ms`. The last bucket has no upper
+   * bound, so its lower bound is shown with `>`. Does not interpolate, because the distribution within a bucket is unknown.
    *
    * @param {number[]} counts
    * @param {number} share

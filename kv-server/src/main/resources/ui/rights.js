@@ -1,6 +1,6 @@
 /**
- * Checks the user's permissions, so that the page requests only key ranges that the user may read in full. The server rejects a
- * request for a range that is only partly readable.
+ * Permission checks. The server rejects a request for a key range that the user may read only in part, so the page uses these
+ * checks to request only fully readable ranges.
  */
 
 /**

@@ -47,7 +47,7 @@ export function versionRow(initial, mayWrite, finished) {
   /** @param {KeyValue} target */
   function confirm(target) {
     isConfirming = true;
-    const seen = context.current; // The write is conditional on the value that this diff shows.
+    const seen = context.current; // The restore succeeds only if the key still has this version, which the diff below shows.
     const sure = el('button', { type: 'button', class: 'main', onclick: async () => {
       sure.disabled = true;
       const result = await restore(seen, target);
