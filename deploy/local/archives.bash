@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Creates class data sharing archives, which halve the startup time, and on JDK 25 an AOT cache. Each is specific to one JVM
-# build and one jar, so it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
+# Creates class data sharing archives, which halve the startup time. On JDK 25, also creates an ahead-of-time (AOT) cache. Each
+# file works only with one JVM build and one jar, so it is created on the machine that runs Balsa. Source this file after
+# jvm.bash. Requires curl.
 
-# Checks whether a process listens on the port. Prefers the kernel's socket table to a test connection. If the listener's
-# backlog is full, that connection could hang or fail, and the port would appear free. It could also use up the only connection
-# that the listener accepts.
+# Checks whether a process listens on the port. Reads the kernel's socket table if possible, because a test connection has two
+# drawbacks: it can hang or fail if the listener's backlog is full, and some listeners accept only one connection.
 port_is_used() {
   if [[ -r /proc/net/tcp ]]; then
     cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
@@ -25,12 +25,13 @@ make_class_archives() {
   rm -f "$server" "$command" "${server%.jsa}"-*.aot
   # The archives only speed up startup, so a failure is ignored. A signal, however, aborts the whole script.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130
-  [[ -z $cache ]] || touch "$cache" 2>/dev/null || true # An empty cache records a failure, which is then not repeated.
+  [[ -z $cache ]] || touch "$cache" 2>/dev/null || true # After a failure, an empty cache file prevents another attempt.
 }
 
-# Starts a two-server cluster, sends it requests and stops it. The first server writes its class archive to $1, and the client
-# commands write theirs to $2. The second server offers TLS to the commands, and trains the AOT cache if this JVM uses one.
-# Run this in a subshell: its traps stop the servers when that shell exits or is interrupted.
+# Records the archives by running a temporary two-server cluster and sending it requests. The first server's class archive goes
+# to $1, and the client commands' archive goes to $2. The second server accepts TLS, so that the commands load the TLS classes
+# too. If this JVM uses an AOT cache, the second server also records the training data for that cache. Run this function in a
+# subshell: its traps stop the servers when that shell exits or is interrupted.
 record_class_archives() {
   pids=()
   work=$(mktemp -d)
@@ -40,24 +41,25 @@ record_class_archives() {
   trap 'exit 143' TERM HUP
   local ports=() port cluster=archive-$$-$RANDOM cache server_jvm second_jvm tls_options=() client_options
   while ((${#ports[@]} < 4)); do
-    port=$((61000 + RANDOM % 4500)) # Above the ephemeral ports of Linux, and above those that tests reserve.
+    port=$((61000 + RANDOM % 4500)) # Above Linux's ephemeral port range, and above the ports that tests reserve.
     port_is_used $port || [[ " ${ports[*]:-} " == *" $port "* ]] || ports+=("$port")
   done
   local url=http://127.0.0.1:${ports[2]} second_url=http://127.0.0.1:${ports[3]}
   cache=$(aot_cache) || true
-  ARCHIVES=$work server_flags # A JVM cannot record an archive while it uses one.
+  ARCHIVES=$work server_flags # $work has no archive yet: a JVM cannot record an archive while it uses one.
   server_jvm=("${FLAGS[@]}")
   ARCHIVES=$work command_flags
   unset "${!BALSA_@}" # The user's settings and credentials are for another cluster.
 
-  # Without training, the servers exit before the optimizing compiler would pay off.
+  # Unless it trains the AOT cache, the second server runs too briefly to benefit from the optimizing compiler.
   second_jvm=(-XX:TieredStopAtLevel=1)
-  # The cache lists the methods that were compiled, so lower thresholds shorten the training.
+  # The AOT cache records which methods were compiled during training. Lower compilation thresholds let a shorter training run
+  # cover those methods.
   [[ -z $cache ]] || second_jvm=(-XX:AOTMode=record "-XX:AOTConfiguration=$work/training" -XX:Tier3InvocationThreshold=20
     -XX:Tier0InvokeNotifyFreqLog=3)
   start_recorded_server 1 -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$work/server.jsa"
   client_options=("--endpoints=$url")
-  # This fails on a runtime without keytool.
+  # Creating certificates fails on a Java runtime without keytool. The commands then use plain HTTP.
   if "$JAVA" "${FLAGS[@]}" -jar "$JAR" cert --dir "$work/certs" n2=127.0.0.1 </dev/null &>"$work/cert.log"; then
     tls_options=(--tls-cert "$work/certs/n2.pem" --tls-key "$work/certs/n2-key.pem" --tls-optional)
     client_options=("--endpoints=${second_url/http/https}" "--cacert=$work/certs/ca.pem" "--cert=$work/certs/client.pem"
@@ -76,7 +78,8 @@ record_class_archives() {
       is_trained=yes
     fi
   fi
-  # One at a time, because a leader would otherwise wait for a successor that is stopping too.
+  # Stops the servers one at a time. Otherwise, the leader would wait to transfer its leadership to a server that is also
+  # stopping.
   for pid in ${pids[@]+"${pids[@]}"}; do
     kill -TERM "$pid" 2>/dev/null || true
     wait "$pid" || true
@@ -102,7 +105,7 @@ start_recorded_server() {
 await_recorded_server() {
   local pid
   for _ in {1..600}; do
-    # The cluster ID ensures that no write goes to another server that took the port first.
+    # Checks the cluster ID, so that the test writes cannot go to an unrelated server that took the port first.
     if curl -sf --noproxy '*' --max-time 5 -o /dev/null "$1/readyz" &&
       [[ $(curl -sf --noproxy '*' --max-time 5 "$1/v1/status") == *"\"$cluster\""* ]]; then
       return 0
@@ -115,8 +118,8 @@ await_recorded_server() {
   return 1
 }
 
-# install_archive SOURCE TARGET: moves the file next to TARGET and then renames it, because mv copies between file systems, and
-# a JVM must not map a partial copy.
+# install_archive SOURCE TARGET: moves SOURCE to TARGET atomically, so that a JVM never maps a partial file. A move between file
+# systems is a copy, so the file first goes to a temporary name next to TARGET.
 install_archive() {
   [[ ! -f $1 ]] || { mv "$1" "$2.$$" && mv -f "$2.$$" "$2"; } || rm -f "$2.$$"
 }

@@ -9,7 +9,8 @@ JAVA_BUILD=
 JAVA_MAJOR=
 EXIT_NO_JAVA=3
 
-# Without a locale, as under cron, the JVM cannot handle non-ASCII file names. If C.UTF-8 is not installed, this has no effect.
+# Switches to C.UTF-8 if the locale is ASCII, as under cron, because the JVM could not handle non-ASCII file names otherwise.
+# This has no effect if C.UTF-8 is not installed.
 LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
   # Saves the caller's LC_ALL, so that the subcommands `lock`, `elect` and `pull` can restore it for their child processes.
@@ -25,8 +26,8 @@ die() {
   exit "$code"
 }
 
-# Sets JAVA to the java in JAVA_HOME or on the PATH, and exits if it is too old. Sets JAVA_BUILD to a text that identifies the
-# build.
+# Sets JAVA to the java in JAVA_HOME or on the PATH, and exits if it is too old. Sets JAVA_BUILD to a string that identifies the
+# JVM's build.
 find_java() {
   if [[ -n ${JAVA_HOME:-} ]]; then
     JAVA=$JAVA_HOME/bin/java
@@ -61,7 +62,7 @@ find_java() {
 }
 
 # collector_flag NAME: prints the flag that selects this garbage collector, unless the environment already selects one. The JVM
-# refuses to start with two.
+# does not start if two collectors are selected.
 collector_flag() {
   local selected='-XX:[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
   [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" =~ $selected ]] || echo "-XX:+Use$1GC"
@@ -69,9 +70,9 @@ collector_flag() {
 COLLECTOR=$(collector_flag Serial)
 
 # The server's default JVM flags:
-# - The heap starts small and grows on demand. By default, it would start at 1/64 of the machine's memory, up to its maximum.
-# - The young generation is large enough that few requests and log entries are promoted. A full collection pauses a server for
-#   about 50 ms, and longer with thousands of connections.
+# - The heap starts small and grows on demand. The JVM's default initial size is 1/64 of the machine's memory.
+# - The young generation is large enough that few requests and log entries are promoted to the old generation. This avoids
+#   full collections, which pause a server for about 50 ms, and longer with thousands of connections.
 # - Survivor spaces may fill to 85%; the default leaves half of each unused.
 # - The optimizing compiler's thresholds for loops are four times the default. Otherwise, servers that share a few cores spend
 #   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
@@ -88,13 +89,15 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
 
 # The flags for creating and using an AOT cache:
-# - It contains no machine code, which could crash on another CPU than the one that built an image (JDK-8388703).
-# - Methods that were rare in the short training run reach the optimizing compiler as early as without a cache.
+# - The cache excludes machine code. A container image may be built on one CPU and run on another, where that code could
+#   crash (JDK-8388703).
+# - By default, the JVM delays profiling, and thus optimizing, the methods that were rarely called during training. The
+#   training run is short, so the delay factors of 1 disable that delay.
 AOT_OPTS=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:Tier0ProfileDelayFactor=1
   -XX:Tier2ProfileDelayFactor=1 -Xlog:aot=off -Xlog:cds=off)
 
-# Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
-# and only for methods that are called about a thousand times, as in a TLS handshake.
+# Client commands are short-lived, so they use the serial collector and write no statistics file for jstat. They use only the
+# fast C1 compiler, and only for methods that are called about a thousand times, such as those in a TLS handshake.
 COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
 
 check_heap() {
@@ -119,7 +122,8 @@ command_flags() {
   common_flags command
 }
 
-# Sets FLAGS for restore, recover and shrink. These open a store, so their heap may grow to BALSA_HEAP, or else to half of the memory.
+# Sets FLAGS for the restore, recover and shrink commands, which open a store and need more memory. Their maximum heap size is
+# BALSA_HEAP if that is set, and otherwise half of the machine's memory.
 store_flags() {
   command_flags
   FLAGS+=(-Xms44m -Xmn28m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=4g)
@@ -157,9 +161,10 @@ common_flags() {
   fi
 }
 
-# Prints the path of the server's AOT cache, which adds method profiles to the archived classes. Fails on other JDKs than 25, and
-# with custom JVM flags: some make the JVM ignore the cache, and others, such as -Xshare, keep it from starting.
-# The name includes the jar's checksum, because JDK 25.0.3 would run the cached classes of a replaced jar (JDK-8377932).
+# Prints the path of the server's AOT cache, which holds method profiles in addition to classes. Fails unless the JDK is version
+# 25. Also fails if the user has set custom JVM flags, because some flags make the JVM ignore the cache, and others, such as
+# -Xshare, prevent the JVM from starting with it. The file name includes the jar's checksum, because JDK 25.0.3 would otherwise
+# run outdated classes from the cache after the jar is replaced (JDK-8377932).
 aot_cache() {
   local archive sum
   [[ $JAVA_MAJOR == 25 && -r $JAR && -z ${BALSA_JAVA_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-}${_JAVA_OPTIONS:-} ]] || return 1

@@ -4,9 +4,8 @@
 # shellcheck source=deploy/local/archives.bash
 source "$(dirname "${BASH_SOURCE[0]}")/archives.bash" # For port_is_used.
 
-# free_port: finds four consecutive free ports, and prints the first. Also checks that the corresponding Raft ports, which
-# are 1000 higher, are free. All eight ports are below both the kernel's ephemeral range and the range that the Java tests
-# use.
+# free_port: finds four consecutive free ports, and prints the first. The four corresponding Raft ports, which are 1000 higher,
+# are free too. All eight ports are below the kernel's ephemeral range, and below the range that the Java tests use.
 free_port() {
   local port first used
   while true; do
