@@ -23,8 +23,8 @@
   (str/join " " (remove nil? [text element])))
 
 (defn key-after
-  "Returns a random key from the group of keys that is in use after n appends. The workload appends a fixed number of
-  elements to each group, and then moves on to the next group."
+  "Returns a random key from the current group of keys, given that n appends have been generated. The workload generates a
+  fixed number of appends for each group, and then moves on to the next group."
   [prefix n]
   (str prefix (+ (* keys-at-once (quot n (* keys-at-once elements-per-key))) (random/below keys-at-once))))
 

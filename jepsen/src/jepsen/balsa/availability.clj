@@ -1,7 +1,7 @@
 (ns jepsen.balsa.availability
-  "Measures how long the cluster was unavailable. The workload's clients can block on a former leader, so their operations
-  would exaggerate outages. The harness therefore sends separate probes to each server: writes of a dedicated key, with a
-  short timeout."
+  "Measures how long the cluster was unavailable. The workload's clients can block on a former leader, so measuring their
+  operations would overstate outages. The harness therefore sends separate probes to each server. A probe is a write to a
+  dedicated key, and by default has a short timeout."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.history :as history]
@@ -11,8 +11,8 @@
 (def ^:private patience-ms 500)
 
 (def ^:private patient-timeout-ms
-  "The timeout of a probe that is marked :patient?. It is long, so that such probes can distinguish a slow cluster from an
-  unavailable cluster."
+  "The timeout of a probe that is marked :patient?. The timeout is long so that these probes can distinguish a slow cluster
+  from an unavailable cluster."
   5000)
 
 (defrecord Prober [server]
@@ -26,8 +26,8 @@
     (assoc op :type :ok)))
 
 (defn- served
-  "Takes the successful probes, and returns a sorted map. For each probe's start time t, the map has the earliest completion
-  time of all probes that started at or after t."
+  "Takes the successful probes, and returns a sorted map. Each key is a probe's start time t. Its value is the earliest
+  completion time among the probes that started at or after t."
   ^TreeMap [probes]
   (let [served (TreeMap.)]
     (reduce (fn [earliest {:keys [time invoked]}]
@@ -51,8 +51,9 @@
 
 (defn checker
   "Summarizes the probes. The result is :unknown if no probe succeeded, and otherwise valid. It contains:
-    :longest-gap-ms      the longest time without a success, from the start of the first probe to the end of the last
-    :served-again-after  for each kind of nemesis step, the time until a probe sent after the step succeeded
+    :longest-gap-ms      the longest interval during probing in which no probe succeeded
+    :served-again-after  for each kind of nemesis step, the count, median and maximum of the recovery times. A recovery time
+                         runs from the step to the first success among the probes that started after the step.
     :not-served-again    for each kind of nemesis step, how often probes were sent afterwards but none succeeded"
   [_test history]
   (let [probes (filter #(= :probe (:f %)) (history/completions history))

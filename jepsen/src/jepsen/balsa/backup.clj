@@ -1,5 +1,5 @@
 (ns jepsen.balsa.backup
-  "Treats a backup as a read: it must contain every write that was acknowledged before it began."
+  "Treats a backup as a read: the backup must contain every write that was acknowledged before the backup began."
   (:require [jepsen.balsa.kv :as kv])
   (:import (io.balsa.backup BackupReader)
            (io.balsa.kv.machine StateRecords)
@@ -8,11 +8,12 @@
            (java.util.function BiConsumer)))
 
 (def ^:private timeout-ms
-  "The timeout for downloading a backup. It is long because a backup waits for a checkpoint, which can be slow under faults."
+  "The timeout for downloading a backup. The timeout is long because a backup waits for a checkpoint, and checkpoints can be
+  slow under faults."
   10000)
 
 (defn- contents
-  "Verifies a backup, and returns its keys and values."
+  "Verifies a backup, and returns its contents as a map from key to value."
   [bytes]
   (let [found (atom {})]
     (with-open [reader (BackupReader. (ByteArrayInputStream. bytes))]
@@ -27,7 +28,8 @@
     @found))
 
 (defn take!
-  "Downloads a backup, and returns its keys and values. If the download fails, throws an ex-info with :type and :error."
+  "Downloads a backup, and returns its contents as a map from key to value. If the download fails, throws an ex-info with
+  :type and :error."
   [server]
   (let [{:keys [status bytes body error]}
         (binding [kv/*timeout-ms* timeout-ms]

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.bank
-  "The bank workload: transfers money between accounts. Each account is a key that starts at zero and has an overdraft limit.
-  In every atomic read of all accounts, the balances must sum to zero, and no account may be overdrawn beyond its limit."
+  "The bank workload: transfers money between accounts. Each account is stored in one key, starts with a balance of zero, and
+  has an overdraft limit. In every atomic read of all accounts, the balances must sum to zero, and no account may be
+  overdrawn beyond its limit."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]
@@ -14,7 +15,8 @@
 
 (defn- transfer!
   "Transfers money if the source account stays within its overdraft limit. The transaction succeeds only if the source
-  account has not changed since it was read, and is retried on a conflict. Returns :ok, or the reason for the failure."
+  account has not changed since the account was read. After a conflict, tries again, up to attempts-max attempts in total.
+  Returns :ok, :not-enough-money, or :others-were-faster if every attempt had a conflict."
   [server {:keys [from to amount]}]
   (loop [attempts attempts-max]
     (let [{:keys [found mod-revision]} (kv/get server from)]
@@ -53,7 +55,8 @@
        (zero? (reduce + (vals balances)))))
 
 (defn check-bank
-  "Checks that every read of the accounts has valid balances, and that reads at the same revision are equal."
+  "Checks that every read of the accounts has valid balances (see whole?), and that reads at the same revision are equal. If
+  there is no anomaly but no read found an account, the result is :unknown."
   [_test history]
   (let [reads (filter #(and (#{:read :read-page} (:f %)) (= :ok (:type %))) (history/completions history))
         show #(dissoc % :invoked :calls)
@@ -77,8 +80,8 @@
       {:f :transfer, :value {:from from, :to to, :amount (random/between 1 20)}})))
 
 (defn workload
-  "Returns the workload. The final phase reads all accounts with a transaction and with a listing, and repeats both reads as
-  many times as there are servers."
+  "Returns the workload. The final phase reads all accounts with a transaction and with a listing, and performs this pair of
+  reads as many times as there are servers."
   [{:keys [nodes]}]
   {:client (->BankClient nil)
    :generator generator

@@ -43,7 +43,7 @@
           {:f :write, :value (mapv #(vector % (swap! values inc)) some-keys)})))))
 
 (defn workload
-  "Returns the workload, which checks that the calls are linearizable."
+  "Returns the workload. Its checker verifies that the individual reads and writes are linearizable."
   [_opts]
   {:client (->BatchClient nil)
    :generator (generator)

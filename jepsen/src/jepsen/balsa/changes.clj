@@ -1,16 +1,17 @@
 (ns jepsen.balsa.changes
-  "Checks that watchers receive every change that matches their selectors exactly once and in order, and that the changes of
-  one revision arrive together. The expected changes are the acknowledged writes plus all changes that any watcher received.
-  The events that a watcher received are recorded as steps, such as [:changes revision {…}]; see jepsen.balsa.watch/steps."
+  "Checks the changes that watchers receive. If a change matches a watcher's selectors, the watcher must receive it exactly
+  once and in order. The changes of one revision must arrive together. The expected changes are the acknowledged writes plus
+  all changes that any watcher received. A watcher's events are recorded as steps, such as [:changes revision {…}]; see
+  jepsen.balsa.watch/steps."
   (:require [clojure.string :as str]
             [jepsen.balsa.history :as history]))
 
 (def ^:private told-min
-  "The minimum number of revisions that the watchers must receive in total for a run to be conclusive."
+  "A run is conclusive only if the watchers together received the changes of at least this many revisions."
   50)
 
 (defn- written
-  "Returns the [key value] pairs that a call writes if it is applied."
+  "Returns the [key value] pairs that a call attempts to write."
   [{:keys [f key value then]}]
   (case f
     :put [[key value]]
@@ -37,7 +38,7 @@
     [revision key value]))
 
 (defn- wanted?
-  "Returns whether the key matches the watcher's selectors."
+  "Returns whether the key matches at least one of the watcher's selectors. An empty list of selectors matches every key."
   [selectors key]
   (or (empty? selectors)
       (some (fn [selector]
@@ -55,9 +56,9 @@
     [revision by-key]))
 
 (defn- state-wrong
-  "Checks a :state step, which lists the keys that exist at a revision. Returns the keys that are missing, or whose version
-  is not the newest at that revision. A key is allowed to be missing if it was deleted, or if an attempt to delete it had an
-  unknown outcome."
+  "Checks a :state step, which lists the keys that exist at a revision. Returns a [key {:seen-at revision, :newest revision}]
+  pair for each selected key that the step omits or lists with the wrong version. The step may omit a key if the key was
+  deleted, or if an attempt to delete the key had an unknown outcome."
   [{:keys [by-key maybe-deleted]} selectors revision part]
   (for [[key versions] by-key
         :let [[newest value] (first (rsubseq versions <= revision))
@@ -70,8 +71,8 @@
 
 (defn- judge-step
   "Returns the anomaly in a watcher's step, or nil. `after` is the revision of the watcher's previous step, or nil if the
-  watcher has just started or restarted. If `after` is nil, the step's revision must be at least `known`, the highest
-  revision that any client had seen before the watch operation began."
+  watcher has just started or restarted. If `after` is nil, the step's revision must be at least `known`. `known` is the
+  highest revision that any successful call had reported before the watch operation began."
   [{:keys [by-revision] :as happened} selectors after known [what revision part]]
   (let [missed (when after (wanted selectors (subseq by-revision > after < revision)))
         now (get by-revision revision)
@@ -101,8 +102,8 @@
                     {} steps))))
 
 (defn- known-before
-  "Returns a function that takes a time, and returns the highest revision reported by any successful call that ended before
-  that time. The function returns 0 if there is no such call."
+  "Returns a function of a time t. The function returns the highest revision among the successful calls that ended before t,
+  or 0 if there are no such calls."
   [calls]
   (let [by-end (reduce (fn [by-end {:keys [end revision]}]
                          (assoc by-end end (max revision (if-let [[_ newest] (first (rseq by-end))] newest 0))))
@@ -117,14 +118,15 @@
   (filter #(and (= :watch (:f %)) (:steps (:value %))) (history/completions history)))
 
 (defn told-enough
-  "Returns :unknown unless the watchers together received the changes of at least told-min revisions."
+  "Returns a checker result whose :valid? is :unknown unless the watchers together received the changes of at least told-min
+  revisions."
   [_test history]
   (let [changes (count (for [{{:keys [steps]} :value} (watches history), [what] steps :when (= :changes what)] what))]
     {:valid? (if (<= told-min changes) true :unknown)
      :revisions-told changes}))
 
 (defn check
-  "Checks the changes that watchers received against the results of the writes, and against each other."
+  "Compares each watcher's changes with the results of the writes, and with the changes of the other watchers."
   [test history]
   (let [calls (history/calls history)
         ops (watches history)

@@ -17,22 +17,24 @@
       :else :unknown)))
 
 (defn compose
-  "Combines a map of checkers into one checker, whose result contains each checker's result under that checker's key."
+  "Combines a map of checkers into one checker. The combined result contains each checker's result under that checker's key,
+  and the merged verdict as :valid?."
   [checkers]
   (fn [test history]
     (let [results (update-vals checkers #(% test history))]
       (assoc results :valid? (merge-valid (map :valid? (vals results)))))))
 
 (defn verdict
-  "Builds a checker result from the statistics in `figures` and up to two examples of each kind of anomaly. The result is
-  invalid if there is an anomaly. Otherwise, it is valid if conclusive? is true, and :unknown if not."
+  "Builds a checker result from `figures`, a map of statistics, and `anomalies`, a map from each kind of anomaly to its
+  examples. Keeps up to two examples of each kind. The result is invalid if there is an example. Otherwise, the result is
+  valid if conclusive? is true, and :unknown if not."
   [conclusive? figures anomalies]
   (let [found (into {} (for [[kind examples] anomalies :when (seq examples)] [kind (vec (take 2 examples))]))]
     (merge {:valid? (cond (seq found) false conclusive? true :else :unknown)} figures found)))
 
 (defn stats
-  "Counts the outcomes of each kind of operation, excluding availability probes. Returns :unknown unless each kind that was
-  attempted succeeded at least ok-min times."
+  "Counts the outcomes of each kind of operation, excluding availability probes. The result is valid if there are operations
+  and each kind has at least ok-min successes. Otherwise, the result is :unknown."
   [_test history]
   (let [by-f (update-vals (group-by :f (remove #(= :probe (:f %)) (history/completions history)))
                           #(merge {:ok 0, :fail 0, :info 0} (frequencies (map :type %))))
@@ -51,8 +53,8 @@
 
 (defn faults
   "Checks the nemesis operations. The result is invalid if one of them found an anomaly, such as an incomplete backup.
-  Otherwise, the result is :unknown if a requested kind of fault has no proof of its effect, if a nemesis operation failed,
-  or if the run was aborted."
+  Otherwise, the result is :unknown if a requested kind of fault has no :proof (evidence that the fault took effect), if a
+  nemesis operation failed, or if the run was aborted."
   [{:keys [faults cut-short]} history]
   (let [done (filter :done? (history/nemesis-ops history))
         shown (set (map :f (filter (comp seq :proof) done)))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.cli
-  "The command line: jepsen/run COMMAND. Exits with 0 if the result is valid, 1 if it is invalid, and 2 if it is unknown or
-  the test did not run."
+  "The command line: jepsen/run COMMAND. Exits with 0 if the result is valid, 1 if it is invalid, and 2 if the result is
+  unknown or the test did not run."
   (:require [clojure.java.io :as io]
             [clojure.pprint :as pprint]
             [clojure.string :as str]
@@ -21,7 +21,7 @@
   (str/join ", " (sort (map name (keys options)))))
 
 (defn- parse-nemesis
-  "Parses a comma-separated list of fault names."
+  "Parses a comma-separated list of fault names into a vector of keywords. Returns an empty vector for \"none\"."
   [text]
   (if (= "none" text) [] (mapv keyword (str/split text #","))))
 
@@ -115,7 +115,8 @@
       (report! test (core/run-test! (assoc test :progress? true)) false))))
 
 (defn- test-all!
-  "Runs each test in `matrix`, a list of [workload faults options], and returns the worst verdict."
+  "Runs each test in `matrix`, a list of [workload faults options]. Returns the worst verdict, ignoring skipped tests.
+  Returns :unknown if all tests were skipped."
   [opts matrix]
   (checker/merge-valid
    (remove nil? (mapv (fn [[workload nemesis more]]
@@ -123,7 +124,7 @@
                       matrix))))
 
 (defn conflict
-  "Returns why the options of a single test are incompatible, or nil."
+  "Returns an error message if the options of a single test are incompatible, and otherwise nil."
   [{:keys [client-kind via workload] :as opts}]
   (cond
     (and (= "java" client-kind) (not-any? #{workload} (conj tests/key-workloads "client-register")))
@@ -158,7 +159,8 @@
       :else (do (println (usage summary)) 2))))
 
 (defn -main
-  "Runs the command line. A failure of the harness itself exits with 2 (unknown), so that it is not mistaken for a verdict."
+  "Runs the command line. If the harness itself fails, exits with 2 (unknown), so that the failure is not mistaken for a
+  verdict."
   [& args]
   (System/exit (try
                  (run-command! args)

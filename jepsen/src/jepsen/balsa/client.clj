@@ -16,13 +16,14 @@
   (or (:java test) (:nginx-url test) ((:connect test db/url) test node)))
 
 (defn close!
-  "Releases the client's resources, such as an application process, if it is AutoCloseable."
+  "If the client is AutoCloseable, closes it to release its resources, such as an application process."
   [client]
   (when (instance? AutoCloseable client)
     (.close ^AutoCloseable client)))
 
 (defmacro with-errors
-  "Evaluates the body. If that throws an ex-info with a :type, returns the operation with the exception's :type and :error."
+  "Evaluates the body. If the body throws an ex-info with a :type, returns the operation with the exception's :type and
+  :error."
   [op & body]
   `(try
      ~@body
@@ -33,7 +34,7 @@
            (throw failure#))))))
 
 (defn complete!
-  "Invokes the operation, and returns its completion with the :calls that it made."
+  "Invokes the operation, and returns its completion. The completion's :calls are the operation's requests to the store."
   [client test op]
   (binding [kv/*calls* (atom [])]
     (let [done (with-errors op (invoke! client test op))]

@@ -18,7 +18,7 @@
         (filter File/.isDirectory (.listFiles (io/file "/usr/lib")))))
 
 (defn- setting
-  "Returns the file with a node's clock offset, which can be changed while the server runs."
+  "Returns the file that stores a node's clock offset. The offset can be changed while the server runs."
   [{:keys [dir]} node]
   (io/file dir "data" (str node ".clock")))
 
@@ -28,15 +28,15 @@
 
 (defn turn!
   "Sets a node's clock offset in seconds: \"+3600\" is an hour ahead. Never add a rate such as \"x2\": libfaketime would then
-  also distort the JVM's monotonic waits, so that threads spin or never wake up."
+  also distort the JVM's monotonic waits, and threads would spin or never wake up."
   [test node offset]
   (let [file (setting test node)]
     (io/make-parents file)
     (spit file (str offset "\n"))))
 
 (defn command
-  "Resets the node's clock offset, and returns the command wrapped to run under libfaketime. The process reads its offset
-  from the file that turn! writes."
+  "Resets the node's clock offset, and returns a command line that runs `command` under libfaketime. The process reads its
+  offset from the file that turn! writes."
   [test node command]
   (turn! test node right)
   (concat ["env"

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.controls
-  "Positive controls: runs with planted bugs in the server or client, which show that the tests can detect bugs. Most bugs
-  come from io.balsa.bugs and kv-server/faults. A bug is planted by patching the sources, and putting the patched classes
-  before the jar on the class path."
+  "Positive controls. A control is a test run with a planted bug in the server or client. These runs show that the tests can
+  detect bugs. Most bugs come from io.balsa.bugs and kv-server/faults. A bug is planted by patching the sources, and putting
+  the patched classes before the jar on the class path."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.core :as core]
@@ -27,8 +27,8 @@
 
 (def ^:private server-controls
   "The controls for server bugs, each with the workload and faults that must expose the bug. Most bugs come from
-  io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug. A name with a plus sign combines two bugs, which is needed if
-  two independent safeguards prevent the same anomaly."
+  io.balsa.bugs.BugZoo and io.balsa.tools.faults.PlantedBug. A name with a plus sign combines two bugs. Both bugs are needed
+  if two independent safeguards prevent the same anomaly."
   [["a retry is applied again" "idempotency" []]
    ["a session applies a retry again" "register" [:lost-responses] {:client-kind "java"}]
    ["the leader counts entries that it is still flushing" "register" [:power-held]]
@@ -37,8 +37,9 @@
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
-   ;; This bug lets a lagging follower be elected. If the other servers have already checkpointed the writes that it lacks,
-   ;; they halt instead of losing data, and a halt does not count as a detection. Short runs allow more attempts.
+   ;; This bug lets a lagging follower be elected. That follower lacks some writes. If the other servers have already
+   ;; checkpointed those writes, the servers halt instead of losing data, and a halt does not count as a detection. Short
+   ;; runs allow more attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
    ["a write gets the result of another entry at its index + a leader without a majority does not step down"
@@ -51,7 +52,7 @@
    ["a watch can resume in the middle of a revision" "watch" []]
    ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
    ;; This control needs restarts, because a server replays recent changes from memory. The bug is in reading the stored
-   ;; history, which the server does only after a restart.
+   ;; history, and the server reads that history only after a restart.
    ["a replay takes an omitted value from a newer record" "history" [:restart]]
    ["a former lock holder's fencing token is accepted" "lock" []]
    ["lease time includes the time between a server's terms as leader" "lease" [:pause]]
@@ -61,7 +62,7 @@
    ["a backup does not wait for a checkpoint" "set" [] {:anomalies [:wrong-backups], :time-limit 10}]])
 
 (def ^:private server-patches
-  "Patches for the server bugs that only this suite uses."
+  "Patches for the server bugs that are specific to this suite, by bug name."
   {"a server crashes once"
    [["launch/ServerRunner.java"
      "return awaitEnd() == null"
@@ -79,8 +80,8 @@
 
 (def ^:private nginx-control
   "The control for duplicate writes: when a server dies, nginx retries a PUT at another server, so the write can be applied
-  twice. This control needs no patch, because the register workload sends PUT requests without idempotency keys, as version
-  0.5.0 of the Java client does. Slow links keep more requests in flight when a server is killed."
+  twice. This control needs no patch, because the register workload sends PUT requests without idempotency keys. Version
+  0.5.0 of the Java client also omits these keys. Slow links keep more requests in flight when a server is killed."
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
@@ -89,7 +90,7 @@
   (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control])))
 
 (defn- planted
-  "Returns all planted bugs, by name, with their patches as [file snippet replacement]."
+  "Returns a map from the name of each planted bug to its patches. Each patch is [file snippet replacement]."
   []
   (into (merge server-patches client-bugs/patches etcd/patches)
         (concat
@@ -109,8 +110,8 @@
           (str/split bug #" \+ ")))
 
 (defn- patch!
-  "Copies a source file into the directory, unless an earlier patch has already done so, and applies the patch to that copy.
-  Returns the copy's path."
+  "Copies a source file into the directory, unless an earlier patch has already copied the file. Then applies the patch to
+  the copy. Returns the copy's path."
   [directory [file snippet replacement]]
   (let [target (io/file directory file)
         source (slurp (first (filter File/.exists (cons target (map #(io/file % file) sources)))))
@@ -143,8 +144,8 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Returns whether a run detected the control's bug: the checker named by :found-by (default :workload) must have returned an
-  invalid result. If the control lists :anomalies, that result must also include at least one of them."
+  "Returns whether a run detected the control's bug. Detection requires an invalid result from the checker that :found-by
+  names (default :workload). If the control lists :anomalies, that result must also include at least one of them."
   [{:keys [anomalies found-by] :or {found-by :workload}} results]
   (let [result (found-by results)]
     (and (false? (:valid? result))

@@ -45,7 +45,7 @@
   (nth nodes (mod thread (count nodes))))
 
 (defn- invoke!
-  "Performs an operation, and records its invocation and completion. Returns the process ID for the next operation: as in
+  "Performs an operation, and records its invocation and completion. Returns the thread's next Jepsen process ID. As in
   Jepsen, the thread switches to a new ID after an unknown outcome."
   [{:keys [history threads] :as test} client process op]
   (let [op (history/record! history (assoc op :type :invoke :process process))
@@ -57,7 +57,8 @@
       process)))
 
 (defn- work!
-  "Runs operations from the generator on one thread until the run ends, pacing them to the thread's share of :rate."
+  "Runs operations from the generator on one thread until the run ends. Paces the operations to the thread's share of :rate.
+  Returns the thread's last process ID."
   [{:keys [generator concurrency rate seed] :as test} client thread running?]
   (random/with-seed (+ seed thread)
     (let [pause-max-ms (/ (* 2000 concurrency) rate)]
@@ -107,8 +108,8 @@
                            test history))))
 
 (defn- running
-  "Returns a function that reports whether the run should continue. A run lasts for its :time-limit. If it is still
-  inconclusive then, which can happen on a busy machine, it is extended by up to :more-time. A run ends early if the test has
+  "Returns a function that reports whether the run should continue. A run lasts for its :time-limit. If the run is then still
+  inconclusive, it is extended by up to :more-time. A busy machine can make this necessary. A run ends early if the test has
   an :over? function that returns true for the history."
   [{:keys [time-limit more-time history over?] :or {more-time evidence/more-time-max-s, over? (constantly false)} :as test}]
   (let [start (System/currentTimeMillis)
@@ -151,9 +152,9 @@
     processes))
 
 (defn- run-all!
-  "Runs the workload with its faults, ends the faults, and runs the final operations. These come from :final-generator, or
-  from the :final-phases, each of which starts when all threads have finished the previous one. Returns nil, or the
-  exception's message if an ex-info aborted the test."
+  "Runs the workload with its faults, ends the faults, and runs the final operations. The final operations come from
+  :final-phases if present, and otherwise from :final-generator. A phase starts when all threads have finished the previous
+  phase. If an ex-info aborts the test, returns the exception's message. Otherwise, returns nil."
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)
@@ -181,7 +182,7 @@
       (finally (run! client/close! clients)))))
 
 (defn analyze
-  "Runs all checkers on a history. Returns their results and the overall verdict."
+  "Runs all checkers on a history. Returns a map with each checker's result, and the overall verdict as :valid?."
   [{:keys [checker count-batches?] :as test} history]
   ((checker/compose (cond-> {:workload checker
                              :crashes crashes/checker

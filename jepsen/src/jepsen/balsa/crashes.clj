@@ -1,13 +1,14 @@
 (ns jepsen.balsa.crashes
-  "Fails a run in which a server exited without an injected fault, or logged an error or a stack trace. This needs a separate
-  check, because a server halts if an invariant is violated, and to clients such a halt looks like an injected kill."
+  "Fails a run if a server logged an error or a stack trace, or if a server exited without an injected fault. A server halts
+  if an invariant is violated. Clients cannot distinguish that halt from an injected kill, so a separate check is needed."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.testkit FailureMonitor)))
 
 (def ^:private examples-max 10)
 
 (defn record!
-  "Records in the history any unexpected server exits and logged errors since the previous call."
+  "Adds to the history the failures that occurred since the previous call: unexpected server exits, and errors in the
+  servers' logs."
   [{:keys [db history]}]
   (locking (:monitors db)
     (doseq [[node ^FailureMonitor monitor] @(:monitors db)
@@ -28,7 +29,7 @@
   (reset! (:corrupt db) nodes))
 
 (defn ignoring
-  "Calls f and returns its result. Ignores any exit or logged error of these nodes while f runs."
+  "Calls f and returns its result. If one of these nodes exits or logs an error while f runs, no failure is recorded."
   [{:keys [db] :as test} nodes f]
   (locking (:monitors db)
     (record! test)

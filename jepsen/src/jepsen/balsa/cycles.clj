@@ -2,12 +2,12 @@
   "Finds cycles in a dependency graph of operations. Edges are [before kind after], where the kinds are those used by Adya
   and Elle:
 
-    :ww        the second operation wrote a later version than the first
+    :ww        the second operation wrote a later version than the first wrote
     :wr        the second operation read what the first wrote
     :rw        the second operation wrote a version that the first did not yet see
     :realtime  the first operation ended before the second began; this namespace adds these edges
 
-  A cycle means that no serial order explains the history. The kinds of its edges determine the anomaly.")
+  A cycle means that no serial order explains the history. The kinds of the cycle's edges determine the anomaly.")
 
 (def ^:private circles
   "The cycle anomalies, most severe first. Each is [name first-kind other-kinds]: the cycle has one edge of first-kind, and
@@ -75,7 +75,8 @@
     (filterv (fn [[from _ to]] (= (group from) (group to))) edges)))
 
 (defn- way
-  "Returns the shortest path between two operations as [kind node] steps, or nil. :moment nodes do not add to its length."
+  "Returns the shortest path between two operations as [kind node] steps, or nil. :moment nodes (see clock-edges) do not
+  count toward the path's length."
   [graph from to]
   (loop [near (list [from []]), far [], seen #{}]
     (if-let [[node path] (peek near)]
@@ -90,8 +91,9 @@
         (recur (into () far) [] seen)))))
 
 (defn- shortest-circle
-  "Returns the shortest cycle that starts with an edge of first-kind and continues with edges of the kinds in `others`, as
-  [node kind] pairs, or nil. Tries at most tries-max starting edges."
+  "Returns the shortest cycle that starts with an edge of first-kind and continues with edges of the kinds in `others`. The
+  cycle is a sequence of [node kind] pairs, where `kind` is the kind of the node's outgoing edge. Returns nil if no cycle is
+  found. Tries at most tries-max starting edges."
   [edges first-kind others]
   (let [edges (in-circles (filter (fn [[_ kind]] (or (= first-kind kind) (others kind))) edges))
         graph (group-by first (filter (comp others second) edges))]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.db
-  "Manages the cluster under test, whose servers are separate processes started from the executable jar. To run etcd instead
-  of Balsa, a test supplies its own :launch, :status and :probe-server functions."
+  "Manages the cluster under test. Each server is a separate process that runs the executable jar. To run etcd instead of
+  Balsa, a test supplies its own :launch, :status and :probe-server functions."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -24,7 +24,8 @@
   "Returns the state of a cluster on this network. The semaphore :room limits the concurrent faults to two. Atoms include:
     :processes  a map from each node to its server process
     :down       the set of nodes that were stopped on purpose
-    :away       the nodes that must stay down, by reason, as in {:wiped [node disk-id]}; has :repairing [] during a repair
+    :away       a map from a reason to the node that must stay down, as in {:wiped [node disk-id]}. While a damaged store
+                awaits repair, the map has the entry :repairing [].
     :corrupt    the set of nodes that may report a corrupt store
     :counted    a map with the most recent readings of the nemesis's traffic counters
     :confirmed  the set of faults that are known to have taken effect"
@@ -53,7 +54,7 @@
   (.isAlive (process test node)))
 
 (defn url
-  "Returns the node's client URL. For an externally managed cluster, it comes from the test's :urls."
+  "Returns the node's client URL. For an externally managed cluster, the URL comes from the test's :urls."
   [{:keys [urls] :as test} node]
   (if urls
     (urls node)
@@ -71,8 +72,8 @@
   (set (keep first (vals @(get-in test [:db :away])))))
 
 (defn command-beside
-  "Wraps a command so that it runs in the node's network namespace, if it has one, and is partitioned along with the node.
-  For an externally managed cluster, returns the command unchanged."
+  "If the node has a network namespace, wraps the command to run there, so that partitions of the node also affect the
+  command. For an externally managed cluster, returns the command unchanged."
   [{:keys [urls] :as test} node command]
   (if urls
     command
@@ -89,7 +90,7 @@
   (:body (kv/exchange! "GET" (str url "/v1/status") {})))
 
 (defn status
-  "Returns the node's status, or nil if it does not respond within half a second."
+  "Returns the node's status, or nil if the node does not respond within half a second."
   [test node]
   (try
     (binding [kv/*timeout-ms* 400]
@@ -97,7 +98,7 @@
     (catch IOException _ nil)))
 
 (defn leader-status
-  "Returns the status and :node of the server with the highest term among those that claim to be the leader, or nil."
+  "Returns the leader's status with :node added, or nil. If several servers claim leadership, the highest term wins."
   [test]
   (->> (:nodes test)
        (pmap (fn [node] (assoc (status test node) :node node)))
@@ -123,7 +124,7 @@
   (last (remove #(str/starts-with? % "\t") (str/split-lines (slurp (io/file dir (str node ".log")))))))
 
 (defn await!
-  "Polls (f) until it returns a truthy value, and returns it. Throws on timeout, or if a server has exited unexpectedly."
+  "Polls (f), and returns its first truthy result. Throws on timeout, or if a server has exited unexpectedly."
   [test what f]
   (let [end (+ (System/currentTimeMillis) patience-ms)]
     (loop []
@@ -138,7 +139,7 @@
             (recur))))))
 
 (defn await-leader
-  "Waits for a leader, and returns it."
+  "Waits for a leader, and returns its node name."
   [test]
   (await! test "a leader" #(leader test)))
 
@@ -148,7 +149,7 @@
   (some #(or (leader test) (Thread/sleep (long %))) (repeat 20 100)))
 
 (defn status-soon
-  "Waits for the status of a node that was just started, and returns it, or nil on timeout."
+  "Polls a newly started node until it responds, and returns its status. Returns nil on timeout."
   [test node]
   (some #(or (status test node) (Thread/sleep (long %))) (repeat 200 100)))
 
@@ -184,7 +185,7 @@
   (ask! test "DELETE" (str "/v1/cluster/members/" node) nil))
 
 (defn add-member!
-  "Requests the addition of a node that join! has started. Returns nil if no server confirms the request."
+  "Requests the node's addition. join! must have started the node. Returns nil if no server confirms the request."
   [test node]
   (let [raft (net/dialled (get-in test [:db :net]) node node)]
     (ask! test "POST" "/v1/cluster/members" (json/write-str {:id node, :raftAddress raft}))))
@@ -216,7 +217,7 @@
     (run! io/delete-file (reverse (file-seq directory)))))
 
 (defn sync!
-  "Flushes the file system of the node's disk, so that the harness's own changes to it survive a simulated power cut."
+  "Flushes the node's simulated disk, if any, so that the harness's own file changes survive a power cut."
   [{:keys [disks]} node]
   (when disks
     (shell/sh "sync" "-f" (.getParent (disk/data (disks node))))))

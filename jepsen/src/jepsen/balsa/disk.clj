@@ -15,7 +15,7 @@
   (run! LoopDisk/.close (vals disks)))
 
 (defn open
-  "Creates and mounts a disk for each node below the directory, and returns a map from node to disk. If a disk cannot be
+  "Creates one disk per node, and mounts the disks below the directory. Returns a map from node to disk. If a disk cannot be
   created, closes the disks created so far, and throws."
   [^File directory nodes]
   (.mkdirs directory)
@@ -48,6 +48,6 @@
   (mapv key (filter (comp dark? val) disks)))
 
 (defn restore-power!
-  "Remounts the disks, which retain only the flushed data. Their servers must not be running."
+  "Remounts the disks after a power cut. Only flushed data remains. The servers that use the disks must not be running."
   [disks]
   (run! LoopDisk/.restorePower (vals disks)))

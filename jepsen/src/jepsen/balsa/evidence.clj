@@ -1,11 +1,11 @@
 (ns jepsen.balsa.evidence
   "Decides whether a history has enough evidence to be called valid: each kind of fault must have taken effect, the leader
   must have changed if the faults can depose a leader, and clients must have been served afterwards. Further records never
-  make a conclusive history inconclusive, so a run can stop as soon as it is conclusive."
+  make a conclusive history inconclusive, so a run can stop as soon as its history is conclusive."
   (:require [jepsen.balsa.history :as history]))
 
 (def more-time-max-s
-  "How long a run may continue after its time limit to become conclusive."
+  "How long an inconclusive run may continue past its time limit."
   120)
 
 (def ^:private successes-min 10)
@@ -19,8 +19,8 @@
         (keys faults)))
 
 (defn leader-changes
-  "Returns the history records that show a new leader: those whose :leader-term exceeds that of all earlier records. Omits
-  the initial leader, and any change before the first fault."
+  "Returns the history records that show a new leader. A record shows a new leader if its :leader-term is higher than every
+  earlier :leader-term. Omits the initial leader, and any change before the first fault."
   [history]
   (let [start (:index (first (filter :fault history)) -1)]
     (->> (filter :leader-term history)
@@ -29,8 +29,9 @@
          (filter #(< start (:index %))))))
 
 (defn- lacking-service
-  "Checks that clients were served after this history index: enough operations must have succeeded since, including every
-  kind of operation that succeeded earlier. Returns a message that describes the shortfall, or nil."
+  "Checks that clients were served after the given history index. At least successes-min of the `successes` must have begun
+  after the index, and they must include every kind of operation that succeeded before the index. Returns a message that
+  describes the shortfall, or nil."
   [successes index]
   (let [before (filter #(< (:index %) index) successes)
         after (filter #(< index (:index (:invoked %))) successes)
@@ -41,8 +42,9 @@
 
 (defn checker
   "Counts successful operations, confirmed faults and leader changes, and returns :unknown if there are too few. Each kind of
-  fault must have taken effect, and the leader must have changed if a change is expected. After all of that has happened,
-  clients must have been served again; see lacking-service. Operations marked :final? do not count as such service."
+  fault must have taken effect, and the leader must have changed if a change is expected. Clients must have been served again
+  after those events; see lacking-service. That check ignores operations marked :final?. The total number of successes must
+  also reach the test's :successes-min, if set."
   [test history]
   (let [successes (filter #(and (= :ok (:type %)) (not= :probe (:f %))) (history/completions history))
         faults (filter (comp seq :proof) (history/nemesis-ops history))

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.expiry
-  "The lease expiry workload. A client writes a key with a TTL, keeps renewing the key's lease and reading the key for a
-  while, and then stops. Each key must survive for one TTL after its last acknowledged renewal was sent, minus a tolerance
-  for clock drift. Every key must expire eventually."
+  "The lease expiry workload. A client writes a key with a TTL, repeatedly renews the key's lease and reads the key, and then
+  stops. Each key must survive for one TTL, minus a tolerance for clock drift. The TTL counts from the time at which the last
+  acknowledged renewal was sent. Every key must expire eventually."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -13,7 +13,7 @@
 (def ^:private default-ttl-ms 1500)
 (def ^:private renewals-max 8)
 (def ^:private lag-ms
-  "How much longer than the TTL the final check waits, because the leader may expire leases late."
+  "The time that the final check waits in addition to the TTL. The leader may expire leases late."
   3000)
 
 (def ^:private drift-part
@@ -21,16 +21,16 @@
   1/10)
 
 (defn- native-leases
-  "Returns the lease functions for Balsa's native API: :put! writes a key with a new lease, and :keep-alive! renews a lease.
-  The etcd workloads replace this function by setting :leases in the test."
+  "Returns a map of lease functions for Balsa's native API. :put! writes a key with a new lease and returns the lease ID.
+  :keep-alive! renews a lease. The etcd workloads replace native-leases by setting :leases in the test."
   [test node]
   (let [url (db/url test node)]
     {:put! (fn [key value ttl-ms] (:lease (kv/request! url "PUT" (str "/v1/kv/" key "?ttl=" ttl-ms "ms") {:body value})))
      :keep-alive! (fn [lease] (kv/request! url "POST" (str "/v1/leases/" lease "/keepalive") {}))}))
 
 (defn- renew!
-  "Tries to renew the lease, and then reads the key. In the result, :kept is the time at which the last acknowledged write or
-  renewal was sent. :gone is the time of the read if it found the key missing, and otherwise nil."
+  "Tries to renew the lease, and then reads the key. Returns a map with :kept and :gone. :kept is the time at which the last
+  acknowledged write or renewal was sent. :gone is the time of the read if the key was missing, and otherwise nil."
   [server {:keys [keep-alive!]} key lease kept]
   (let [sent (history/now)
         renewed (client/with-errors {} (keep-alive! lease) {:type :ok})
@@ -39,7 +39,8 @@
     {:kept kept, :gone (when (and (= :ok (:type seen)) (nil? (:found seen))) (history/now))}))
 
 (defn- live!
-  "Writes a key with a TTL, and renews its lease a random number of times."
+  "Writes a key with a TTL, and renews the key's lease a random number of times. Stops early if the key is missing. Returns
+  the completed operation with :kept and :gone; see renew!."
   [server leases ttl-ms {n :value, :as op}]
   (let [key (str prefix n)
         sent (history/now)
@@ -75,8 +76,8 @@
       (seq left) (assoc :never-ended (vec (take 3 left))))))
 
 (defn workload
-  "Returns the workload. In the final phase, each client waits until all leases must have expired, and lists the remaining
-  keys."
+  "Returns the workload. In the final phase, each client waits long enough for all leases to expire, and then lists the
+  remaining keys."
   [{:keys [concurrency]}]
   (let [n (atom 0)]
     {:client (->ExpiryClient nil nil)

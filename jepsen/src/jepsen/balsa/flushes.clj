@@ -1,6 +1,6 @@
 (ns jepsen.balsa.flushes
-  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. SlowDisk requires a C compiler, so a run uses it only
-  if `needed?` is true."
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. SlowDisk requires a C compiler, so a run uses SlowDisk
+  only if `needed?` is true."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (io.balsa.process SlowDisk)
@@ -18,8 +18,8 @@
   (or flush-delay flush-stalls (some #(or (faults %) (= :power-held %)) fault-names)))
 
 (def ^:private stall
-  "The duration of a flush stall: long enough for the followers to get ahead of the leader's disk, but not so long that the
-  leader appears unresponsive."
+  "The duration of a flush stall, which is an extra delay on randomly chosen flushes. It is long enough for the followers to
+  get ahead of the leader's disk, but not so long that the leader appears unresponsive."
   (Duration/ofMillis 200))
 
 (defn unavailable
@@ -33,13 +33,13 @@
   (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
 
 (defn reset-delay!
-  "Resets a node's flush delay and stalls to the values of --flush-delay and --flush-stalls, or to zero for an option that is
-  not set."
+  "Resets a node's flush delay to --flush-delay, and its percentage of stalled flushes to --flush-stalls. Both options
+  default to zero."
   [{:keys [flush-delay flush-stalls] :as test} node]
   (.delay (disk test node) (Duration/ofMillis (or flush-delay 0)) stall (int (or flush-stalls 0))))
 
 (defn impaired
-  "Returns a map from each node with an impaired disk to its fault."
+  "Returns a map from node to disk fault (:slow-disk or :hung-disk). Nodes without a disk fault are omitted."
   [test]
   @(get-in test [:db :impaired-disks]))
 
@@ -56,14 +56,15 @@
   (swap! (get-in test [:db :impaired-disks]) assoc node :hung-disk))
 
 (defn heal!
-  "Ends the node's disk fault, if it has one."
+  "Ends the node's disk fault, if any."
   [test node]
   (when (get (impaired test) node)
     (reset-delay! test node)
     (swap! (get-in test [:db :impaired-disks]) dissoc node)))
 
 (defn- waiting-threads
-  "Returns the threads of a process that are blocked in seccomp, the mechanism that SlowDisk uses to intercept flushes."
+  "Returns the process's threads that are blocked in seccomp, as a set of /proc directories. SlowDisk uses seccomp to
+  intercept flushes."
   [pid]
   (set (filter #(try
                   (str/includes? (Files/readString (.toPath (io/file % "wchan"))) "seccomp")
@@ -71,7 +72,7 @@
                (.listFiles (io/file "/proc" (str pid) "task")))))
 
 (defn blocked?
-  "Returns whether the same thread of the process is blocked in a flush in two samples that are taken 50 ms apart."
+  "Samples the process's threads twice, 50 ms apart. Returns whether the same thread was blocked in a flush both times."
   [pid]
   (let [before (waiting-threads pid)]
     (Thread/sleep 50)

@@ -4,7 +4,7 @@
     {:index 7, :time 1203400000, :process 2, :type :invoke, :f :read, :value [\"r3\" nil]}
 
   Each :invoke is followed by a completion of :type :ok (took effect), :fail (did not and never will) or :info (unknown
-  outcome). A completion also has :calls, the requests that it made; see jepsen.balsa.kv."
+  outcome). A completion also has :calls, which lists the operation's requests; see jepsen.balsa.kv."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io])
   (:import (java.io PushbackReader)))
@@ -12,17 +12,17 @@
 (def ^:private origin (System/nanoTime))
 
 (defn now
-  "Returns the nanoseconds since the harness loaded this namespace. All times in a history use this clock."
+  "Returns the number of nanoseconds since the harness loaded this namespace. All times in a history use this clock."
   ^long []
   (- (System/nanoTime) (long origin)))
 
 (defn recorder
-  "Returns an empty history to which multiple threads can append."
+  "Returns an atom that holds an empty history. Multiple threads can append to it with record!."
   []
   (atom []))
 
 (defn record!
-  "Adds an :index and a :time to the operation, appends it to the history, and returns it."
+  "Adds an :index and a :time to the operation, and appends the result to the history. Returns the appended operation."
   [recorder op]
   (locking recorder
     (let [op (assoc op :index (count @recorder) :time (now))]
@@ -35,7 +35,7 @@
   (remove (comp #{:nemesis :observer} :process) history))
 
 (defn observations
-  "Returns the records of the :observer process, which come from jepsen.balsa.health.observer and jepsen.balsa.crashes."
+  "Returns the records whose :process is :observer. They come from jepsen.balsa.health.observer and jepsen.balsa.crashes."
   [history]
   (filter #(= :observer (:process %)) history))
 
@@ -58,8 +58,8 @@
             (sort-by :index (vals open))))))
 
 (defn complete-until
-  "Returns the time up to which the history is complete: the start of the earliest pending operation, or the time of the last
-  record if no operation is pending."
+  "Returns the time up to which the history is complete. This is the start of the earliest pending client operation. If no
+  client operation is pending, it is the time of the last record."
   [history]
   (transduce (comp (filter #(= :never-ended (:error %))) (map (comp :time :invoked)))
              min (:time (peek history) 0) (completions history)))

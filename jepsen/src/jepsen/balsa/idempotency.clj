@@ -1,5 +1,5 @@
 (ns jepsen.balsa.idempotency
-  "The idempotency workload: sends each write three times with the same Idempotency-Key, as if its responses had been lost.
+  "The idempotency workload: sends each write three times with the same Idempotency-Key, as if the responses had been lost.
   The retries go to random servers. Each write must take effect at most once, and all of its successful responses must
   agree."
   (:require [jepsen.balsa.checker :as checker]
@@ -15,7 +15,7 @@
 (def ^:private keys-max 10)
 
 (def ^:private repetitions-min
-  "A run is inconclusive if fewer writes than this were acknowledged at least twice."
+  "A run is conclusive only if at least this many writes were acknowledged more than once."
   10)
 
 (defn- attempts!
@@ -30,7 +30,8 @@
       @kv/*calls*)))
 
 (defn- as-one
-  "Merges the attempts of one write into a single call: :ok if any succeeded, :fail if all failed, and otherwise :info."
+  "Merges the attempts of one write into a single call. The call's :type is :ok if any attempt succeeded, :fail if all
+  attempts failed, and otherwise :info."
   [attempts]
   (let [by-type (group-by :type attempts)
         known (first (mapcat #(by-type %) [:ok :info :fail]))]
@@ -52,7 +53,8 @@
                  error (assoc :error error))))))
 
 (defn check-answers
-  "Checks that all successful responses to the same write report the same version and mod revision."
+  "Checks that all successful responses to the same write report the same version and mod revision. If they do, the result is
+  still :unknown unless at least repetitions-min writes were acknowledged more than once."
   [_test history]
   (let [answers (for [{:keys [answers] :as op} (history/completions history)
                       :let [known (filter #(= :ok (:type %)) answers)]

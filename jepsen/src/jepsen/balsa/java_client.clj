@@ -1,6 +1,6 @@
 (ns jepsen.balsa.java-client
-  "Runs a workload of tests/key-workloads through the Java client with its defaults. Either the threads share a few clients,
-  so that concurrent calls are batched, or each thread has its own client."
+  "Runs one of tests/key-workloads through the Java client, using the client's default settings. Either the threads share a
+  few clients, so that concurrent calls are batched, or each thread has its own client."
   (:require [jepsen.balsa.app.base :as base]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -18,15 +18,15 @@
 (def ^:private batches-min 10)
 
 (defn- deadline
-  "Returns the options for a client call: a deadline of kv/*timeout-ms* if that exceeds the client's default deadline, and
-  otherwise no options."
+  "Returns an array of options for a client call. If kv/*timeout-ms* exceeds the client's default deadline, the array sets
+  that timeout as the deadline. Otherwise, the array is empty."
   ^"[Lio.balsa.client.CallOption;" []
   (if (< default-deadline-ms kv/*timeout-ms*)
     (base/options (CallOption/deadline (Duration/ofMillis kv/*timeout-ms*)))
     (base/options)))
 
 (defn- item
-  "Converts a KeyValue to the form of the HTTP API."
+  "Converts a KeyValue to a map in the HTTP API's format."
   [^KeyValue found]
   {:key (.text (.key found)), :value (.valueText found), :modRevision (.modRevision found)})
 
@@ -65,7 +65,7 @@
     {:items (mapv item (.items page)), :cursor (.cursor page)}))
 
 (defn- operations
-  "Converts a transaction's :then or :else branch from the form of the HTTP API to an array of TxnOperations."
+  "Converts a transaction's :then or :else branch from the HTTP API's format to an array of TxnOperations."
   ^"[Lio.balsa.client.TxnOperation;" [branch]
   (into-array TxnOperation (for [[kind {:keys [^String key ^String value by]}] (map first branch)]
                              (case kind
@@ -75,8 +75,8 @@
                                :incr (Txn/increment key (long by))))))
 
 (defn- commit!
-  "Performs a :txn call, and returns its result. :results has one entry per operation: the item that was found for a get, and
-  nil for any other operation."
+  "Performs a :txn call, and returns its result. :results has one entry per operation of the executed branch. The entry for a
+  get is the item, if the key exists. All other entries are nil."
   [^BalsaClient balsa {:keys [then else], conditions :if}]
   (let [txn (-> (Txn/when (into-array TxnCondition (for [{:keys [^String key modRevision]} conditions]
                                                      (Txn/modRevision key (long modRevision)))))
@@ -95,8 +95,8 @@
     (base/outcome #(assoc (make! balsa call) :type :ok))))
 
 (defn- connect
-  "Creates a Java client. Returns a map with the client as :balsa and, with --via proxy, the client's load balancer as
-  :balancer."
+  "Creates a Java client. Returns a map with the client as :balsa. With --via proxy, the map also has the client's load
+  balancer as :balancer."
   [{:keys [nginx-url nodes via] :as test}]
   (let [urls (map #(db/client-url test %) nodes)
         balancer (when (= "proxy" via) (balancer/open urls))]
@@ -105,8 +105,8 @@
                            :without-sessions (:without-sessions test)})}))
 
 (defn- join!
-  "Returns a client from the pool that fewer than `sharing` threads use, and increments its thread count. Adds a new client
-  to the pool if there is no such client."
+  "Returns an open client whose thread count is below `sharing`, and increments that count. If the pool has no such client,
+  adds a new one. The result is a map from `connect`, with the count as an atom in :threads."
   [pool sharing test]
   (locking pool
     (let [shared (or (some #(when (< 0 @(:threads %) sharing) %) @pool)
@@ -141,7 +141,7 @@
 
 (defn check-batches
   "Counts the batch requests that the servers served, and returns :unknown if there were fewer than batches-min. That minimum
-  applies only if enough threads share a client and the workload makes gets or puts, the only calls that the client batches."
+  applies only if enough threads share a client and the workload makes gets or puts. The client batches no other calls."
   [{:keys [concurrency]} history]
   (let [by-process (group-by :pid (filter #(= :batches (:f %)) (history/observations history)))
         batches (reduce + (map (comp :value peek) (vals by-process)))
@@ -155,6 +155,6 @@
   (update workload :client #(->JavaClient % (atom []) 1 nil)))
 
 (defn shared
-  "Returns the workload with Java clients that its threads share."
+  "Returns the workload with shared Java clients. Up to threads-per-client threads use each client."
   [workload]
   (assoc workload :client (->JavaClient (:client workload) (atom []) threads-per-client nil), :count-batches? true))

@@ -5,18 +5,18 @@
   (:import (java.io File)))
 
 (def serial-collector
-  "JVM flags that select the serial garbage collector. They also disable the other collectors, because JAVA_TOOL_OPTIONS may
-  select one of those, and the JVM does not start if two collectors are selected."
+  "JVM flags that select the serial garbage collector. The flags also disable the other collectors, because JAVA_TOOL_OPTIONS
+  may select one of them. The JVM does not start if two collectors are selected."
   ["-XX:-UseG1GC" "-XX:-UseParallelGC" "-XX:-UseShenandoahGC" "-XX:-UseZGC" "-XX:+UseSerialGC"])
 
 (def ^:private flags
-  "The JVM flags of a server. They keep its footprint small, because several servers share the machine."
+  "The JVM flags of a server. They keep the JVM's footprint small, because several servers share the machine."
   ["-Xmx256m" "-XX:TieredStopAtLevel=1"
    "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
 
 (def ^:private class-archive
-  "JVM flags for the server's class archive, if jepsen/run found one. The archive works only if the jar is first on the class
-  path."
+  "JVM flags for the server's class archive, or nil if jepsen/run found no archive. The archive works only if the server's
+  jar is first on the class path."
   (when-let [file (System/getProperty "balsa.classArchive")]
     [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
 

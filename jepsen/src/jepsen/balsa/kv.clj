@@ -1,5 +1,5 @@
 (ns jepsen.balsa.kv
-  "A client for Balsa's HTTP API. Each request is recorded as a call, a map with the request and its outcome:
+  "A client for Balsa's HTTP API. Each request is recorded as a call. A call is a map with the request and its outcome:
 
     {:f :put, :key \"r3\", :value \"4\", :if-match 17, :start 1203400000, :end 1207100000,
      :type :ok, :revision 19, :version 3, :create-revision 2, :mod-revision 19}
@@ -8,8 +8,8 @@
   effect, and :info if the outcome is unknown. One workload operation may make several calls, and
   jepsen.balsa.linearizable checks the individual calls.
 
-  The `server` argument of the functions below is a base URL. To use another API, pass a function instead, which takes a
-  call, performs it and returns its result."
+  The `server` argument of the functions below is a base URL. To use another API, pass a function instead. That function must
+  take a call, perform the call and return the result."
   (:refer-clojure :exclude [get])
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
@@ -22,7 +22,7 @@
            (java.util.function BiPredicate)))
 
 (def ^:dynamic *calls*
-  "An atom that collects the calls of the current operation, or nil if they are not recorded."
+  "An atom that collects the calls of the current operation, or nil if calls are not being recorded."
   nil)
 
 (def ^:dynamic *timeout-ms*
@@ -43,13 +43,13 @@
   (atom {}))
 
 (def authorization
-  "The Authorization header of the harness's requests in the current run, or nil without authentication."
+  "An atom with the Authorization header for the harness's requests. It holds nil if the current run uses no authentication."
   (atom nil))
 
 (defn- elsewhere
-  "Returns a copy of the request for the redirect's target. Redirects are followed manually because of a bug in JDK 17's
-  HttpClient: after a redirect, the original request's timeout still fires, and closes a connection that another request may
-  be using."
+  "Returns a copy of the request, addressed to the redirect's target. Redirects are followed manually because of a bug in JDK
+  17's HttpClient: after a redirect, the original request's timeout still fires, and closes a connection that another request
+  may be using."
   ^HttpRequest [^HttpRequest request ^HttpResponse response]
   (let [every-header (reify BiPredicate (test [_ _ _] true))
         target (.resolve (.uri request) ^String (.get (.firstValue (.headers response) "Location")))
@@ -59,7 +59,8 @@
         .build)))
 
 (defn exchange!
-  "Sends a request and follows redirects. Returns the :status, :header (a function of a name), :bytes and JSON :body."
+  "Sends a request and follows redirects. Returns a map with :status, :header (a function from header name to value), :bytes
+  (the raw body) and :body (the parsed body, if it is JSON)."
   [method url {:keys [headers body]}]
   (let [publisher (if body (HttpRequest$BodyPublishers/ofString body) (HttpRequest$BodyPublishers/noBody))
         builder (-> (HttpRequest/newBuilder (URI/create url))
@@ -121,8 +122,8 @@
     (catch IOException lost {:type :info, :error (keyword (.getSimpleName (class lost)))})))
 
 (defn- remember!
-  "Merges a call with its result, records it in *calls* without :items and :results, and returns it. A read with an unknown
-  outcome counts as failed, because it has no effect."
+  "Merges a call with its result, and returns the merged map. Also records that map in *calls*, without :items and :results.
+  A read has no effect, so a read with an unknown outcome counts as failed."
   [call start answer]
   (let [done (merge call answer {:start start, :end (history/now)})
         done (if (and (#{:get :page} (:f call)) (= :info (:type done))) (assoc done :type :fail) done)]
@@ -130,7 +131,8 @@
     done))
 
 (defn- call!
-  "Makes the call and returns it with its result. Throws an ex-info with :type and :error if the result is not :ok."
+  "Makes the call, and returns it merged with its result. Throws an ex-info with :type and :error if the result's :type is
+  not :ok."
   [server call request]
   (let [start (history/now)
         done (remember! call start (answer-or-error #(if (fn? server) (server call) (understand call (request)))))]
@@ -154,14 +156,15 @@
   (str server "/v1/kv/" (URLEncoder/encode ^String key "UTF-8") "?timeout=" *timeout-ms* "ms"))
 
 (defn get
-  "Reads a key; :found is its value, or nil. The default consistency is linearizable."
+  "Reads a key. In the result, :found is the key's value, or nil if the key does not exist. The default consistency is
+  linearizable."
   ([server key] (get server key "linearizable"))
   ([server key consistency]
    (call! server {:f :get, :key key, :asked consistency}
           #(exchange! "GET" (str (url server key) "&consistency=" consistency) {}))))
 
 (defn put!
-  "Writes a key. With :if-match, the key must have that mod revision. With :if-none-match, it must not exist. With an
+  "Writes a key. With :if-match, the key must have that mod revision. With :if-none-match, the key must not exist. With an
   :idempotency-key, the call is safe to retry."
   ([server key value] (put! server key value {}))
   ([server key value {:keys [if-match if-none-match idempotency-key] :as conditions}]
@@ -183,7 +186,8 @@
           written)))))
 
 (defn batch!
-  "Sends several calls, either all puts or all gets, in one request. Returns each call with its result."
+  "Sends several calls, either all puts or all gets, in one request. Returns a vector of the calls, each merged with its
+  result."
   [server calls]
   (let [start (history/now)
         operations (map #(assoc (select-keys % [:key :value]) :op (:f %)) calls)
@@ -205,21 +209,21 @@
   (call! server {:f :delete, :key key} #(exchange! "DELETE" (url server key) {})))
 
 (defn append!
-  "Writes a value under a new key, which consists of the prefix and this write's revision. The result has the :key."
+  "Writes a value under a new key, which consists of the prefix and this write's revision. The result has that key as :key."
   [server prefix value]
   (call! server {:f :append, :prefix prefix, :value value}
          #(exchange! "POST" (url server prefix) {:body value})))
 
 (defn txn!
-  "Runs a transaction with :if, :then and :else as in POST /v1/txn. The result has :succeeded, and :results with one entry
-  per operation."
+  "Runs a transaction with :if, :then and :else as in POST /v1/txn. The result has :succeeded and :results. :results has one
+  entry per operation of the executed branch."
   [server txn]
   (call! server (assoc txn :f :txn)
          #(exchange! "POST" (str server "/v1/txn?timeout=" *timeout-ms* "ms") {:body (json/write-str txn)})))
 
 (defn page
-  "Reads one page of the keys that have the prefix, at a single revision, and returns them as :items. If the result has a
-  :cursor, pass that cursor to get the next page."
+  "Reads one page of the keys under the prefix, at a single revision. The result has the page's entries as :items. If the
+  result has a :cursor, pass that cursor to get the next page."
   ([server prefix limit] (page server prefix limit nil))
   ([server prefix limit cursor]
    (call! server {:f :page, :prefix prefix, :limit limit, :after cursor}
@@ -230,7 +234,7 @@
                       {}))))
 
 (defn scan
-  "Returns a map of all keys with the prefix to their values, read page by page."
+  "Reads all keys under the prefix, page by page. Returns a map from key to value."
   [server prefix]
   (loop [found {}, cursor nil]
     (let [{:keys [items cursor]} (page server prefix 1000 cursor)

@@ -27,17 +27,18 @@
     (io/file dir "data" node)))
 
 (defn- advertisement!
-  "Returns the --advertise-http arguments for the server at this address, or nil if it needs none. Behind a proxy or nginx,
-  the server advertises an unused port, so that clients cannot bypass the proxy. With direct connections and the
-  :lost-responses fault, it advertises the relay that drops some of its responses. In both cases, records the real address in
-  kv/real-addresses."
+  "Returns the --advertise-http arguments for the server at this address, or nil if the server needs none. Behind a proxy or
+  nginx, the server advertises an unused port, so that clients cannot bypass the proxy. With direct connections and the
+  :lost-responses fault, the server advertises a relay, which drops some responses. In both cases, this function records the
+  real address in kv/real-addresses."
   [{:keys [relays via]} node address]
   (when-let [url (if (#{"proxy" "nginx"} via) (str "http://127.0.0.1:" (Ports/free)) (get-in relays [node :url]))]
     (swap! kv/real-addresses assoc (subs url (count "http://")) address)
     ["--advertise-http" url]))
 
 (defn- authentication!
-  "Writes the test's operator token, if it has one, and returns the arguments that enable authentication."
+  "Writes the test's operator token to a file, and returns the arguments that enable authentication. Returns nil if the test
+  has no token."
   [{:keys [dir operator-token]} node]
   (when operator-token
     (let [file (io/file dir (str node ".token"))]
@@ -72,8 +73,8 @@
 
 (defn- own-address
   "Returns the Raft address that a node advertises. With proxies, this is an unused port, so that peers cannot bypass the
-  proxies. With the :member or :wipe fault, it is the real address, because a server that rejoins the cluster needs the
-  advertised addresses to reach its peers."
+  proxies. With the :member or :wipe fault, the node advertises its real address, because a rejoining server reaches its
+  peers at their advertised addresses."
   [{:keys [faults] :as test} net node]
   (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
     (str "127.0.0.1:" (Ports/free))

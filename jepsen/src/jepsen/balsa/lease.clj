@@ -7,7 +7,7 @@
 (def ^:private reads-min 10)
 
 (defn check-leases
-  "Counts reads by the consistency with which they were served. Returns :unknown unless enough were lease reads."
+  "Counts the reads served at each consistency level. Returns :unknown unless at least reads-min were lease reads."
   [_test history]
   (let [served (frequencies (keep :consistency (history/calls history)))]
     {:valid? (if (<= reads-min (served "lease" 0)) true :unknown)

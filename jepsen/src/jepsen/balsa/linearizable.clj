@@ -1,7 +1,7 @@
 (ns jepsen.balsa.linearizable
-  "Checks calls for linearizability with io.balsa.linearizability.LinearizabilityChecker, which the simulation and `balsa
-  verify` also use. The checker runs Wing and Gong's search with Lowe's memoization for each key, guided by the revisions in
-  the responses."
+  "Checks calls (see jepsen.balsa.kv) for linearizability with io.balsa.linearizability.LinearizabilityChecker. The
+  simulation and `balsa verify` use the same checker. For each key, it runs Wing and Gong's search with Lowe's memoization.
+  The revisions in the responses guide the search."
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker
                                      LinearizabilityChecker$Verdict$Linearizable
@@ -13,7 +13,7 @@
            (java.util.function LongSupplier)))
 
 (defn- bytes-of
-  "Encodes a value as the store's bytes."
+  "Encodes a string as UTF-8, in a read-only buffer."
   ^ByteBuffer [^String text]
   (.asReadOnlyBuffer (ByteBuffer/wrap (.getBytes text "UTF-8"))))
 
@@ -56,8 +56,8 @@
     :info (.info judged id)))
 
 (defn- judged-history
-  "Converts the calls to the checker's :history, and returns it with the :ids of the calls. If one call starts exactly when
-  another ends, they count as concurrent."
+  "Converts the calls to the checker's format. Returns a map with the :history and with :ids, an array of each call's ID in
+  that history. If one call starts exactly when another ends, the two count as concurrent."
   [calls]
   (let [millis (volatile! 0)
         clock (reify LongSupplier (getAsLong [_] @millis))
@@ -73,7 +73,7 @@
     {:history judged, :ids ids}))
 
 (defn- verdict
-  "Returns the checker's verdict. steps-max overrides the default limit on the states that the search visits per key."
+  "Returns the checker's verdict. steps-max overrides the default limit on the number of search states per key."
   ([calls] (LinearizabilityChecker/check ^History (:history (judged-history calls))))
   ([calls steps-max] (LinearizabilityChecker/check ^History (:history (judged-history calls)) (int steps-max))))
 
@@ -100,13 +100,14 @@
 
 (def ^:private detours-max
   "Limits the search in wrong-already?, which runs while a test is in progress. For each key, the search may visit this many
-  states, plus one for each call in the history. Violations that are more expensive to find are left to the final check."
+  states, plus one for each call in the history. Violations that need a longer search are left to the final check."
   5000)
 
 (defn counter-example
-  "Takes calls that are not linearizable, and returns a small counterexample, or nil if none is found. Its :answers are a few
-  calls whose responses contradict each other. Its :other-writes counts the remaining writes to the same keys up to that
-  time; the contradiction holds whether or not they took effect. See io.balsa.linearizability.CounterExample."
+  "Takes calls that are not linearizable, and returns a small counterexample, or nil if none is found. The counterexample is
+  a map. :answers lists a few calls whose responses contradict each other. :other-writes counts the other writes to the same
+  keys up to that point in the history. The contradiction holds whether or not those writes took effect. See
+  io.balsa.linearizability.CounterExample."
   [calls]
   (let [calls (judged calls)
         {:keys [history ids]} (judged-history calls)]
@@ -134,7 +135,7 @@
     (instance? LinearizabilityChecker$Verdict$Violation (verdict calls (+ (count calls) detours-max)))))
 
 (defn checker
-  "Checks all calls of a history, and adds a short counterexample if they are not linearizable."
+  "Checks all calls of a history. If the calls are not linearizable, adds a short :counter-example to the result."
   [_test history]
   (let [calls (history/calls history)
         {:keys [valid?] :as result} (check-calls calls)]

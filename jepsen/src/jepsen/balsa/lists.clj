@@ -1,9 +1,9 @@
 (ns jepsen.balsa.lists
-  "Checks transactions that append unique elements to lists, as Elle does. Reads reveal the order of the elements, and thus
-  dependencies between operations. If the dependencies form a cycle, no serial order explains the history.
+  "Checks list-append transactions, as Elle does. Every appended element is unique. Reads reveal the order of the elements,
+  and thus dependencies between operations. If the dependencies form a cycle, no serial order explains the history.
 
-  The value of a :txn operation is a sequence of steps, [:append k element] and [:r k list]. An :append or :read operation
-  is a single step, with the value [k element] or [k list]."
+  The value of a :txn operation is a sequence of steps. Each step is [:append k element] or [:r k list]. An :append or :read
+  operation is a single step, with the value [k element] or [k list]."
   (:require [jepsen.balsa.cycles :as cycles]
             [jepsen.balsa.history :as history]))
 
@@ -19,8 +19,8 @@
 
 (defn- consistent?
   "Returns whether a transaction's reads agree with its own earlier steps. If the transaction has already read the list, a
-  read must return that list followed by the elements appended since. If the transaction has only appended to the list, a
-  read must end with the appended elements."
+  read must return that list followed by the elements that the transaction has appended since then. If the transaction has
+  only appended to the list, a read must end with the appended elements."
   [op]
   (reduce (fn [known [f k v]]
             (let [{:keys [whole? elements]} (known k)]
@@ -32,7 +32,8 @@
           {} (steps op)))
 
 (defn- longest
-  "Returns the longest list that was read for each key, which defines the order of its elements."
+  "Returns a map from each key to the longest list that was read for it. That list defines the order of the appends to the
+  key."
   [reads]
   (reduce (fn [lists [k list]]
             (cond-> lists
@@ -40,8 +41,8 @@
           {} reads))
 
 (defn- last-of-others
-  "Finds the last element in a read's list that was appended by a transaction other than the reader. Returns [k element], or
-  nil."
+  "Takes a read as [k list reader], and ignores the elements that the reader itself appended. Returns the last remaining
+  element as [k element], or nil. `writers` maps each [k element] to the operation that appended the element."
   [writers [k list reader]]
   (last (for [element list :when (not (identical? reader (writers [k element])))] [k element])))
 
@@ -52,9 +53,9 @@
     (not= element (last (for [[f key v] (steps (writers added)) :when (= [:append k] [f key])] v)))))
 
 (defn- edges
-  "Returns the dependency edges for jepsen.balsa.cycles. An element that appears in no read must come after the longest list
-  that was read for its key. Such an element yields edges only if its transaction certainly took effect: the transaction was
-  acknowledged, or a read returned another of its elements."
+  "Returns the dependency edges for jepsen.balsa.cycles, each as [operation kind operation]. If an element appears in no
+  read, it must come after all observed elements of its list. An unobserved element yields edges only if its transaction
+  certainly took effect: the transaction was acknowledged, or a read returned another element from that transaction."
   [lists reads writers]
   (let [seen (set (for [[k list] lists, element list] [k element]))
         seen-in-part (into #{} (map (comp :index writers)) seen)
@@ -75,8 +76,8 @@
        [reader :rw after]))))
 
 (defn- orders-unclear
-  "Returns the anomalies that make it impossible to determine the order of a list's elements: incompatible reads, duplicates,
-  and elements that were never appended. The map is empty if there are none."
+  "Finds the anomalies that make a list's order impossible to determine: incompatible reads, duplicates, and elements that
+  were never appended. Returns a map from anomaly name to a few examples. The map is empty if there are no such anomalies."
   [lists reads writers]
   (let [wrong {:incompatible-order (remove (fn [[k list]] (= list (subvec (lists k) 0 (count list)))) reads)
                :duplicated (for [[k list] reads :when (and (seq list) (not (apply distinct? list)))] [k list])

@@ -1,9 +1,10 @@
 (ns jepsen.balsa.lock
   "The lock and election workloads. Clients acquire a lock, hold it briefly, and write with its fencing token. One holder in
-  five pauses for longer than its lease, and then still writes. No write may succeed after a write by a later holder.
+  five pauses for longer than the lease's TTL, and then still writes. Once a later holder has written, an earlier holder's
+  writes must fail.
 
-  The election workload differs from the lock workload in two ways: its candidates keep a queue entry alive instead of
-  waiting in one long request, and they publish their identity."
+  The election workload differs from the lock workload in two ways. Candidates keep a queue entry alive instead of waiting in
+  one long request. Candidates also publish their identity."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -48,7 +49,7 @@
             (recur (dec waits)))))))
 
 (defn- write-under!
-  "Makes a write that is conditional on the fencing token. Returns its revision, or the error."
+  "Makes a write that is conditional on the fencing token. Returns the write's revision, or an error keyword on failure."
   [server lock fence]
   (try
     (:modRevision (kv/request! server "PUT" (str "/v1/kv/under-" lock)
@@ -71,8 +72,8 @@
       (assoc op :type :ok :value [lock fence] :me me :asked asked :got got :writing writing :gave gave :writes writes))))
 
 (defn- step-down!
-  "Asks the current holder to step down, and then tries to renew its lease, which must fail. The holders in this workload
-  ignore step-down requests."
+  "Asks the current holder to step down, and then tries to renew that holder's lease. The renewal must fail. The holders in
+  this workload ignore step-down requests."
   [server {lock :value, :as op}]
   (let [{:keys [fence]} (kv/request! server "GET" (path lock "") {})]
     (kv/request! server "POST" (str "/v1/step-down?name=" lock "&fence=" fence "&timeout=" kv/*timeout-ms* "ms") {})
@@ -101,21 +102,21 @@
   (filter (fn [[a b]] (wrong? a b)) (partition 2 1 coll)))
 
 (defn- believed-until
-  "Returns the time until which a holder may assume that it holds the lock. This is two thirds of the TTL after the holder
-  requested the lock, or the time at which it started to release the lock, whichever is earlier."
+  "Returns the time until which a holder may assume that it holds the lock. This is the earlier of two times: the time of the
+  lock request plus two thirds of the TTL, and the time at which the holder started to release the lock."
   [{:keys [asked gave]}]
   (min gave (+ asked (* 2/3 ttl-ms 1000000))))
 
 (defn- certain-until
-  "Returns the time until which a lock was certainly held: the result of believed-until or, if a write succeeded, the time at
-  which the holder started writing, whichever is later. A successful write proves that the lock was still held then."
+  "Returns the time until which a lock was certainly held. This is at least believed-until. If a write succeeded, it is also
+  at least the time at which the holder started writing, because the lock must still have been held then."
   [{:keys [writes writing] :as hold}]
   (cond-> (believed-until hold)
     (and writing (some number? writes)) (max writing)))
 
 (defn- looks-while-held
-  "Finds the queries for a lock's holder that began and ended while the lock was certainly held. Returns [query hold] pairs,
-  where `hold` is the operation that held the lock."
+  "Finds the :who queries that began and ended while their lock was certainly held. Returns [query hold] pairs, where `hold`
+  is the operation that held the lock."
   [holds looks]
   (let [by-start (update-vals (group-by (comp first :value) holds) #(into (sorted-map) (map (juxt :got identity)) %))]
     (for [{[lock] :value, :keys [asked got] :as look} looks
@@ -125,8 +126,8 @@
       [look hold])))
 
 (defn- judge
-  "Returns the anomalies of one lock, by kind. `holds` are the lock's successful :hold operations, and `looks` are its :who
-  operations, which query the current holder."
+  "Checks one lock, and returns a map from each kind of anomaly to its occurrences. `holds` are the lock's successful :hold
+  operations, and `looks` are its :who operations, which query the current holder."
   [holds looks]
   (let [effects (for [{[_ fence] :value, :keys [writes]} holds, revision writes :when (number? revision)] [revision fence])
         fence (comp second :value)
@@ -141,8 +142,8 @@
      :another (filter (fn [{[_ fence me] :value}] (and (seq me) (who fence) (not= me (who fence)))) looks)}))
 
 (defn check-locks
-  "Checks each lock separately. Without anomalies, the result is valid only if a write with an outdated fencing token was
-  rejected, and a lock was queried while it was certainly held. If either is missing, the result is :unknown."
+  "Checks each lock separately. Without anomalies, the result is valid if two things happened: a write with an outdated
+  fencing token was rejected, and a lock was queried while it was certainly held. Otherwise, the result is :unknown."
   [_test history]
   (let [done (filter #(= :ok (:type %)) (history/completions history))
         lock (comp first :value)
@@ -157,7 +158,7 @@
                      (apply merge-with concat {:renewed-after-step-down (filter :renewed moves)} judged))))
 
 (defn- generator
-  "Generates operations on two locks: mostly acquisitions, and occasionally a query for the holder or a step-down request."
+  "Generates operations on two locks: mostly acquisitions, and occasionally a step-down request or a query for the holder."
   [_test _ctx]
   {:f (random/one-of [:hold :hold :hold :hold :hold :who :who :step-down]), :value (random/one-of ["a" "b"])})
 

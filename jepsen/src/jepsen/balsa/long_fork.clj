@@ -18,7 +18,7 @@
   (str "fork/" group "/"))
 
 (defn- seen
-  "Returns the set of the keys that a read found, each as its number within the group."
+  "Takes the items of a read, and returns the set of their keys. Each key is represented by its number within the group."
   [items]
   (into (sorted-set) (map (comp parse-long :value)) items))
 
@@ -37,14 +37,15 @@
       :read-page (assoc op :type :ok :value [group (seen (:items (kv/page server (prefix group) 1000)))]))))
 
 (defn- fork
-  "Returns two reads of a group such that each saw a write that the other did not see, or nil."
+  "Takes the reads of one group, and returns a pair of conflicting reads, or nil. Two reads conflict if each saw a write that
+  the other missed."
   [reads]
   (let [members (comp second :value)]
     (first (remove (fn [[fewer more]] (set/subset? (members fewer) (members more)))
                    (partition 2 1 (sort-by (comp count members) reads))))))
 
 (defn- late
-  "Returns the reads that missed a write that had been acknowledged before the read began."
+  "Returns the stale reads. A read is stale if it began after a write to its group was acknowledged, but missed that write."
   [writes reads]
   (let [acknowledged (update-vals (group-by (comp first :value) writes) #(map (juxt (comp second :value) :index) %))]
     (for [{[group members] :value, :keys [invoked], :as read} reads
@@ -53,7 +54,8 @@
       read)))
 
 (defn check-long-fork
-  "Checks the reads of each group against each other, and against the writes that preceded them."
+  "Checks the reads of each group against each other, and against earlier writes. Without anomalies, the result is :unknown
+  unless a read saw a partly written group."
   [_test history]
   (let [{:keys [write read read-page]} (group-by :f (filter #(= :ok (:type %)) (history/completions history)))
         reads (concat read read-page)

@@ -4,8 +4,8 @@
             [jepsen.balsa.register :as register]))
 
 (def ^:private more-time-s
-  "How long a run may exceed its time limit to become conclusive. This is long, because a server is removed or wiped only
-  while all servers are up to date, which is rare if the :kill fault also runs on a slow machine."
+  "How long an inconclusive run may continue past its time limit. This time is long, because a server is removed or wiped
+  only while all servers are up to date. On a slow machine, that state is rare if the test also has the :kill fault."
   360)
 
 (defn workload

@@ -16,8 +16,8 @@
            (java.nio.file Files Path)))
 
 (def faults
-  "The operations that start and end each fault, by fault name. Some of these operations are implemented in
-  jepsen.balsa.nemesis.*."
+  "Maps each fault to its starting operation and, if there is one, its ending operation. Some of these operations are
+  implemented in jepsen.balsa.nemesis.*."
   {:kill [:kill :start]
    :kill-all [:kill-all :start]
    :quorum [:kill-majority :start]
@@ -94,7 +94,7 @@
   (more test :held-back (net/held-back (net-of test))))
 
 (defn- proofs
-  "Returns the :proof of a fault: a map from node to `proof`, for each node for which (shown? node) is true."
+  "Returns the :proof of a fault: a map from node to `proof`. Includes a node only if (shown? node) is true."
   [proof shown? nodes]
   (zipmap (filter shown? nodes) (repeat proof)))
 
@@ -104,7 +104,8 @@
   (fn [_test op] (:f op)))
 
 (defn- kill!
-  "Kills these nodes, and returns the operation with the nodes as :value and the nodes that are confirmed dead as :proof."
+  "Kills these nodes, and returns the operation with the nodes as :value. The operation's :proof maps a node to :dead if the
+  kill is confirmed."
   [test op nodes]
   (run! #(db/kill! test %) nodes)
   (assoc op :value nodes :proof (proofs :dead #(not (db/alive? test %)) nodes)))
@@ -116,8 +117,8 @@
   (kill! test op (:nodes test)))
 
 (def ^:private no-quorum-ms
-  "The minimum time for which a majority stays down. It is longer than a request on the etcd port waits for a leader, so that
-  such requests fail."
+  "The minimum time for which a majority stays down. It exceeds the etcd port's timeout for finding a leader, so that
+  requests on that port fail."
   8000)
 
 (defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.net
-  "The network between servers, and its partitions. A partition is a set of cuts. A cut [a b] blocks all traffic from a to
-  b."
+  "The network between servers, and its partitions. A partition is a set of cuts. The cut [a b] blocks all traffic from node
+  a to node b."
   (:require [jepsen.balsa.random :as random]))
 
 (defprotocol Net
@@ -38,7 +38,8 @@
     (apply between (split-at (quot (count nodes) 2) order))))
 
 (defn- bridge
-  "Returns the cuts that split the nodes into two halves, except for one bridge node that can reach both."
+  "Returns the cuts for a bridge partition: one random node can reach all others, and those others are split into two
+  halves."
   [nodes]
   (let [[_ & others] (random/shuffled nodes)]
     (apply between (split-at (quot (count others) 2) others))))
@@ -52,8 +53,8 @@
            (map #(vector % node) others)))))
 
 (defn- ring
-  "Returns the cuts that arrange the n nodes in a ring, in which each node can reach only its (quot n 4) nearest neighbours
-  on either side. With five nodes, each node can thus reach a different majority. Do not use this with three nodes, where it
+  "Returns the cuts that arrange the n nodes in a ring. Each node can reach only its (quot n 4) nearest neighbours on each
+  side. With five nodes, each node can thus reach a different majority. Do not use this function with three nodes, because it
   would cut every link."
   [nodes]
   (let [order (random/shuffled nodes)

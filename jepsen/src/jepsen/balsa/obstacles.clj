@@ -24,7 +24,7 @@
   (zero? (:exit (shell/sh "losetup" "-f"))))
 
 (defn obstacle
-  "Returns why a test with this network and these faults cannot run on this machine, or nil if it can."
+  "Returns nil if a test with these options can run on this machine. Otherwise, returns a message that explains why not."
   [{:keys [etcd net nemesis via] :as opts}]
   (let [fault? (set nemesis)]
     (cond

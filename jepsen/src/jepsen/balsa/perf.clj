@@ -16,8 +16,8 @@
   {:ok "#3a7ebf", :info "#e8a33d", :fail "#d1495b"})
 
 (defn- fault-colour
-  "Returns a pale colour for the kind of fault in this row of the plot. The hue advances by 137 degrees per row, so that
-  neighbouring rows differ clearly."
+  "Returns a pale colour for this row of the plot. Each row shows one kind of fault. The hue advances by 137 degrees per row,
+  so that neighbouring rows differ clearly."
   [row]
   (format "hsl(%d,60%%,86%%)" (mod (* 137 row) 360)))
 
@@ -27,8 +27,8 @@
   (/ nanos 1e9))
 
 (defn spans
-  "Returns the time span of each injected fault, from the start of its first nemesis operation to the end of its last
-  operation. Each kind of fault has its own :row in the plot."
+  "Returns a map of :fault, :row, :start and :end for each injected fault. The span runs from the start of the fault's first
+  nemesis operation to the end of its last. Each kind of fault has its own :row in the plot."
   [{:keys [faults]} history]
   (for [[row [fault steps]] (map-indexed vector faults)
         records (->> (history/nemesis-ops history)
@@ -53,8 +53,8 @@
                    (fault-colour row) (name fault))))))
 
 (defn- latencies
-  "Plots each operation's latency as a point, on a logarithmic scale from 0.1 ms to 10 s. Plots only a sample if there are
-  points-max operations or more."
+  "Plots each operation's latency as a point, on a logarithmic scale from 0.1 ms to 10 s. If there are points-max operations
+  or more, plots only a sample of them."
   [x top ops]
   (let [every (inc (quot (count ops) points-max))
         y (fn [nanos] (+ top (* height (- 1 (/ (+ 1 (Math/log10 (min 1e4 (max 0.1 (/ nanos 1e6))))) 5)))))]
@@ -86,8 +86,8 @@
   (format "<path d='M%.1f %dV%d' %s/>" (double x) from to attributes))
 
 (defn- time-axis
-  "Returns the frame and the time axis of a diagram. The axis shows the seconds since the first operation, with at most 13
-  ticks at round numbers."
+  "Returns the frame and the time axis of a diagram. The axis shows the seconds since the first operation. It has at most 13
+  ticks, which are at round numbers."
   [x top start end]
   (let [total (seconds (- end start))
         step (first (for [power (iterate #(* 10 %) 1), factor [1 2 5]

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.program
-  "Runs test applications as separate processes, so that they can be paused and killed. Each such process, called a program,
-  reads commands from standard input, one EDN form per line, and writes its responses to standard output."
+  "Runs test applications as separate processes, so that they can be paused and killed. An application's process is called a
+  program. A program reads commands from standard input, one EDN form per line, and writes its responses to standard output."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
@@ -15,7 +15,8 @@
   90000)
 
 (defn- java-command
-  "Returns the command that starts a JVM with the harness's class path, preceded by the :classes directory if given."
+  "Returns the command that runs the namespace `main` in a new JVM. The JVM uses the harness's class path. If the test has a
+  :classes directory, that directory comes first on the class path."
   [{:keys [classes]} main arguments]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
           jvm/serial-collector
@@ -26,7 +27,7 @@
           arguments))
 
 (defn alive?
-  "Returns whether the program is alive, even if it is paused."
+  "Returns whether the program is alive. A paused program counts as alive."
   [{:keys [^Process process]}]
   (.isAlive process))
 
@@ -54,8 +55,8 @@
     (catch IOException _ended nil))) ; The program has exited; the next call of answer! reports that.
 
 (defn answer!
-  "Returns the program's next response. Throws an ex-info with :type and :error if the program has exited or times out. On a
-  timeout, also kills the program."
+  "Returns the program's next response. If the program has exited, throws an ex-info whose :error is :killed. If the program
+  does not respond within patience-ms, kills it, and throws an ex-info whose :error is :silent."
   [{:keys [^BufferedReader out] :as program}]
   (let [line (deref (future (try (.readLine out) (catch IOException _ended nil))) patience-ms :silent)]
     (when (= :silent line)
@@ -71,9 +72,9 @@
   (answer! program))
 
 (defn start!
-  "Runs the -main function of the namespace `main` in a new process, waits until the process is ready, and returns it as a
-  program. The process uses the node's network, or the harness's network if node is nil. It is killed when the harness
-  exits."
+  "Runs the -main function of the namespace `main` in a new process, and waits until the process is ready. Returns the
+  program: a map to pass to the other functions of this namespace. The process uses the node's network, or the harness's
+  network if node is nil. The process is killed when the harness exits."
   [test node main & arguments]
   (let [command (cond->> (java-command test main arguments)
                   node (db/command-beside test node))

@@ -30,7 +30,8 @@
   (str n " " noun (when (not= 1 n) "s")))
 
 (defn verdict
-  "Returns a sentence that states the result of a run, and its evidence."
+  "Returns a sentence that states the result of a run. The sentence includes the seed, and the numbers of successful
+  operations, faults and leader changes."
   [{:keys [workload faults seed]} {:keys [valid? evidence] :as results}]
   (let [subject (str "the history of " (counted (:successes evidence) (str "successful " workload " operation"))
                      ", " (counted (:faults evidence) "fault")

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.queue
   "The queue workload. Producers append elements, each under a new key that sorts after all existing keys of the queue.
-  Consumers delete the first key, on the condition that it is unchanged. Every acknowledged element must be dequeued exactly
-  once, in key order, or remain in the queue."
+  Consumers read the first key, and delete it if it is still unchanged. Every acknowledged element must either remain in the
+  queue or be dequeued exactly once. Elements must be dequeued in key order."
   (:require [clojure.set :as set]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -49,8 +49,8 @@
   (for [[element n] (frequencies coll) :when (< 1 n)] element))
 
 (defn- unexplained
-  "Returns the observed elements that do not match any add operation: elements that were never added, whose add was rejected,
-  or whose add was acknowledged with a different key."
+  "Returns the [key element] pairs in `seen` that no add operation explains. Either the element was never added, or its add
+  failed, or its add was acknowledged with a different key."
   [adds seen]
   (let [added (into {} (map (fn [{[key element] :value, :keys [type]}] [element [type key]])) adds)]
     (remove (fn [[key element]]
@@ -103,7 +103,8 @@
       {:f :add, :value [nil (swap! elements inc)]})))
 
 (defn workload
-  "Returns the workload. The final phase reads the remaining elements as many times as there are servers."
+  "Returns the workload. The final phase reads the whole queue several times: the number of reads equals the number of
+  servers."
   [{:keys [nodes]}]
   {:client (->QueueClient nil)
    :generator (generator (atom 0))

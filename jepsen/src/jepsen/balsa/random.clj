@@ -1,6 +1,6 @@
 (ns jepsen.balsa.random
-  "Seeded randomness. Each thread of a run has its own generator, so that its choices do not depend on the timing of the
-  others."
+  "Seeded randomness. Each thread of a run has its own generator, so that a thread's choices do not depend on the timing of
+  other threads."
   (:import (java.util ArrayList Collection Collections Random)))
 
 (def ^:dynamic ^Random *random*

@@ -8,8 +8,8 @@
 (def ^:private keys-at-once 10)
 
 (def ^:private operations-per-key
-  "The average number of operations per key. It is high enough that a key stays in use during a fault or two, but low enough
-  that checking a key's history for linearizability is fast."
+  "The average number of operations per key. The number is high enough that a key stays in use during a fault or two, but low
+  enough that checking a key's history for linearizability is fast."
   200)
 
 (defrecord RegisterClient [server]
@@ -29,8 +29,8 @@
                (assoc op :type (if written :ok :fail)))))))
 
 (defn- key-after
-  "Returns a random key from the group of keys that is in use after this many operations. The workload moves on to a new
-  group after a fixed number of operations."
+  "Returns a random key from the current group of keys. `operations` is the number of operations so far. The workload moves
+  on to a new group after a fixed number of operations."
   [operations]
   (str "r" (+ (* keys-at-once (quot operations (* keys-at-once operations-per-key)))
               (random/below keys-at-once))))

@@ -1,8 +1,8 @@
 (ns jepsen.balsa.revisions
-  "Checks that the store's revision is monotonic across all kinds of calls: a response's revision must be at least as high as
-  that of every call that completed before the request was sent. If the call changed the store, its revision must be strictly
-  higher. Stale reads, and responses that report only a key's revision, are exempt. Workloads with multi-key operations use
-  this checker, because jepsen.balsa.linearizable handles only single keys."
+  "Checks that the store's revision is monotonic across all kinds of calls: if call A completed before call B was sent, B's
+  revision must be at least as high as A's. If B changed the store, B's revision must be strictly higher. Stale reads, and
+  responses that report only a key's revision, are exempt. Workloads with multi-key operations use this checker, because
+  jepsen.balsa.linearizable handles only single keys."
   (:require [jepsen.balsa.history :as history]))
 
 (defn- changed?
@@ -15,7 +15,8 @@
     false))
 
 (defn check-calls
-  "Checks the calls that report the store's current revision."
+  "Checks that the revision is monotonic, considering only calls that report the store's current revision. Returns a checker
+  result, which is :unknown if there are no such calls."
   [calls]
   (let [answered (filter #(and (= :ok (:type %)) (:revision %) (not (:key-revision? %)) (not= "stale" (:asked %))) calls)
         newest (fn [a b] (if (and a (<= (:revision b) (:revision a))) a b))]

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.schedule
-  "Decides when faults begin and end, and records their steps: the nemesis operations that start and end them. Most faults
-  are short, but a lasting fault stays active for lasting-ms. Background faults, which are listed in nemesis/background,
-  leave the servers healthy."
+  "Decides when faults begin and end, and records their steps. A step is a nemesis operation that starts or ends a fault.
+  Most faults are short, but a lasting fault stays active for lasting-ms. Background faults, which are listed in
+  nemesis/background, leave the servers healthy."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.evidence :as evidence]
             [jepsen.balsa.flushes :as flushes]
@@ -23,8 +23,9 @@
       (merge op {:error (str failure)} (select-keys (ex-data failure) [:anomaly?])))))
 
 (defn- apply!
-  "Performs a step of a fault, and records its start and its result. Steps run one at a time. A step may return an :await
-  function, which waits for proof that the fault took effect. Other steps may run during that wait."
+  "Performs one step (nemesis operation) of a fault, and records the step's start and result. Steps run one at a time. A
+  step's result may include an :await function, which waits for proof that the fault took effect. Other steps may run during
+  that wait."
   [{:keys [db history] :as test} fault step]
   (let [op (history/record! history (merge {:process :nemesis, :type :info, :fault fault, :value nil} step))
         {:keys [await] :as done} (locking db (attempt op #(nemesis/invoke! test %)))
@@ -38,8 +39,8 @@
   30)
 
 (defn- await-service
-  "Waits until there is a leader and served-between-faults more client operations have succeeded, or until (running?) is
-  false."
+  "Waits for a leader, and then for a number of successful client operations (served-between-faults). Returns early if
+  (running?) becomes false."
   [{:keys [history] :as test} running?]
   (while (and (running?) (not (db/leader test)))
     (Thread/sleep 50))
@@ -49,14 +50,15 @@
       (Thread/sleep 50))))
 
 (def ^:private lasting-ms
-  "The duration of a lasting fault: long enough for the liveness and attribution checkers to evaluate it."
+  "The duration of a lasting fault: long enough for the liveness and attribution checkers to evaluate the fault."
   16000)
 
 (defn- lasting-number
   "Decides whether this round (repetition) of the fault is lasting, that is, stays active for lasting-ms. If so, returns half
-  the round number, which disk faults use to vary their target and delay. Otherwise, returns nil. A disk fault is lasting in
-  every round until it is confirmed (see confirm!), and then in every second round. With --lasting, all other faults except
-  background faults are lasting in every second round."
+  the round number. Otherwise, returns nil. The faults :slow-disk and :hung-disk use the result to vary their target, and
+  :slow-disk also varies its delay. Each of these two faults is lasting in every round until confirm! has recorded its
+  effect, and afterwards in every second round. With --lasting, all other faults are lasting in every second round, unless
+  they are in nemesis/background."
   [{:keys [db lasting]} fault round]
   (when (if (flushes/faults fault)
           (or (even? round) (not (@(:confirmed db) fault)))
@@ -64,16 +66,16 @@
     (quot round 2)))
 
 (defn- at-leader?
-  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. This
-  requires that the leader has not changed yet, and that no other fault holds a permit of the :room semaphore. That is the
-  case if this fault is lasting, and so holds both permits, or if a permit is still free."
+  "Returns whether the fault that is about to start should target the leader, to force the run's first leader change. Two
+  conditions must hold: the leader has not changed yet, and no other fault holds a permit of the :room semaphore. The second
+  condition is met if a permit is still free, or if this fault is lasting. A lasting fault holds both permits itself."
   [{:keys [db history]} lasting]
   (and (or lasting (pos? (Semaphore/.availablePermits (:room db))))
        (empty? (evidence/leader-changes @history))))
 
 (defn- confirm!
-  "Marks the fault as confirmed if it has had an effect. A disk fault must also have been evaluated by the liveness and
-  attribution checkers."
+  "Marks the fault as confirmed if it has had an effect. For :slow-disk and :hung-disk, the liveness and attribution checkers
+  must also have evaluated the fault."
   [{:keys [db history] :as test} fault]
   (when (and (not (@(:confirmed db) fault))
              (some #(and (= fault (:fault %)) (seq (:proof %))) @history)
@@ -82,8 +84,9 @@
     (swap! (:confirmed db) conj fault)))
 
 (defn- yields?
-  "Returns whether this fault is already confirmed and should wait, so that an unconfirmed fault gets its turn. This applies
-  only if more than two kinds of fault compete for the two permits of the :room semaphore."
+  "Returns whether this fault should wait so that another fault can run. A fault waits if it is confirmed (has had an effect)
+  and a competing fault is not yet confirmed. Faults wait only if more than two kinds of fault compete for the two permits of
+  the :room semaphore."
   [{:keys [db faults]} fault]
   (let [confirmed @(:confirmed db)
         competing (set (remove nemesis/background (keys faults)))]

@@ -19,7 +19,8 @@
       "")))
 
 (defn- listing
-  "Returns an HTML listing of a directory in reverse order of the names, which puts the newest run of a test first."
+  "Returns an HTML listing of a directory. The entries are sorted by name in descending order, so the newest run of a test
+  comes first."
   [^File directory]
   (str "<!doctype html><meta charset=utf-8><title>" (.getName directory) "</title><ul>"
        (str/join (for [^File file (reverse (sort (.listFiles directory)))
@@ -28,7 +29,7 @@
        "</ul>"))
 
 (defn- answer!
-  "Responds with a file or a directory listing, or with 404 if the path is missing or outside the root."
+  "Responds with a file or a directory listing, or with 404 if the path does not exist or is outside the root."
   [^File root ^HttpExchange exchange]
   (let [file (.getCanonicalFile (io/file root (subs (.getPath (.getRequestURI exchange)) 1)))
         inside? (.startsWith (.toPath file) (.toPath root))

@@ -1,7 +1,8 @@
 (ns jepsen.balsa.set
   "The grow-only set workload, in which every acknowledged element must appear in every later read. Elements are numbers, and
-  are added in two ways: :add appends the element to the set's shared key by compare-and-set, and :create stores it under a
-  new key. A new set starts when the current one is full. Some reads take a backup and read the set from it."
+  are added in two ways: :add appends the element to the set's shared key by compare-and-set, and :create stores the element
+  under a new key. A new set starts when the current one is full. Some reads take a backup, and read the set from that
+  backup."
   (:require [clojure.string :as str]
             [jepsen.balsa.backup :as backup]
             [jepsen.balsa.checker :as checker]
@@ -18,7 +19,7 @@
 (def ^:private reads-per-first-backup 3)
 
 (defn- set-of
-  "Returns the number of the set that an element belongs to."
+  "Returns the index of the set that an element belongs to."
   [element]
   (quot element elements-per-set))
 
@@ -90,14 +91,15 @@
       (seq wrong) (assoc :wrong-reads (count wrong), :first-wrong (first wrong)))))
 
 (defn check-backups
-  "Returns :unknown unless at least one backup succeeded. The contents of backups are checked by check-set."
+  "Returns a checker result that is valid if at least one backup succeeded, and :unknown otherwise. The contents of backups
+  are checked by check-set."
   [_test history]
   (let [taken (count (filter #(and (:backup? %) (= :ok (:type %))) history))]
     (checker/verdict (pos? taken) {:count taken} {})))
 
 (defn- generator
-  "Returns a generator of adds with unique elements, and occasional reads. Reads often use a backup until the first backup
-  has succeeded, because a run without a successful backup is inconclusive."
+  "Returns a generator of adds with unique elements, and occasional reads. Until the first backup has succeeded, a larger
+  share of the reads use a backup, because a run without a successful backup is inconclusive."
   [element backed-up?]
   (fn [_test _ctx]
     (case (int (random/below 10))

@@ -4,7 +4,8 @@
   (:import (io.balsa.testkit ServerProcess)))
 
 (defn- signal!
-  "Calls send!, and returns whether the server was still alive to receive the signal."
+  "Calls send! to signal the server. Returns true on success, and false if the server has exited. Rethrows the failure if the
+  server is still alive."
   [^ServerProcess server send!]
   (try
     (send!)

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.stale
-  "The stale read workload. A read may be outdated, but must show its key exactly as it was at the revision in the response.
-  A read must also never reflect a write that began after the read had ended."
+  "The stale read workload. A read may be outdated, but its response includes a revision, and must show the key's exact state
+  at that revision. A read must also never reflect a write that began after the read had ended."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -23,7 +23,8 @@
                  (assoc op :type :ok)))))
 
 (defn- complaint
-  "Returns the anomaly in one stale read, or nil. `writes` is a sorted map from revision to write for the read's key."
+  "Returns a keyword that names the anomaly in one stale read, or nil if the read is correct. `writes` holds the writes to
+  the read's key, as a sorted map from revision to write."
   [writes {:keys [revision found mod-revision end]}]
   (let [[newest write] (first (rsubseq writes <= revision))]
     (cond

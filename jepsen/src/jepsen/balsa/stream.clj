@@ -1,6 +1,6 @@
 (ns jepsen.balsa.stream
-  "A client for GET /v1/watch in its three forms: Server-Sent Events, newline-delimited JSON and long polling. Events are
-  the API's JSON objects. An event is marked :whole if a client may resume after it, even at another server."
+  "A client for GET /v1/watch in its three forms: Server-Sent Events, newline-delimited JSON and long polling. Events are the
+  API's JSON objects. An event is marked :whole if a client may resume the watch after that event, even at another server."
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
             [jepsen.balsa.kv :as kv])
@@ -8,9 +8,9 @@
            (java.net HttpURLConnection URI)))
 
 (defn lines
-  "Sends a GET, or a POST if there is a :body. Reads the response until it ends, :lines-max lines have arrived, or :ms
-  milliseconds have elapsed. Then closes the connection, and returns the lines. Returns no lines if the request fails or the
-  status is not 200."
+  "Sends a GET, or a POST if there is a :body. Reads lines until the response ends, until :lines-max lines have arrived, or
+  until :ms milliseconds have elapsed. Then closes the connection, and returns the lines. Returns no lines if the request
+  fails or the status is not 200."
   [url headers {:keys [body lines-max ms]}]
   (let [^HttpURLConnection connection (.openConnection (.toURL (URI/create url)))
         end (+ (System/nanoTime) (* 1000000 ms))]
@@ -38,8 +38,8 @@
   (json/read-str line :key-fn keyword))
 
 (defn server-sent
-  "Parses lines of Server-Sent Events. An event counts only once its terminating blank line has arrived, and is :whole if it
-  has an ID."
+  "Parses lines of Server-Sent Events, and returns the events. Omits an event whose terminating blank line has not arrived.
+  An event with an ID is marked :whole, which means that a client may resume after that event."
   [lines]
   (loop [lines lines, fields {}, events []]
     (if-let [[line & others] (seq lines)]
@@ -53,13 +53,13 @@
       events)))
 
 (defn- whole?
-  "Returns whether a client may resume after the event, based only on its JSON."
+  "Returns whether the event's JSON shows that a client may resume after the event."
   [{:keys [revision more]}]
   (boolean (and revision (not more))))
 
 (defn- poll
   "Makes one long-poll request, and returns its events. After a successful response, appends a progress event for the last
-  revision that the response covers."
+  revision that the response covers. Returns a single compacted event for status 410, and no events for any other status."
   [url ms]
   (let [{:keys [status body]} (kv/exchange! "GET" (str url "&wait=" ms "ms") {})]
     (case (int status)
@@ -69,8 +69,9 @@
       [])))
 
 (defn watch
-  "Returns the events of a watch that resumes after the revision `after`. If `after` is nil, a streaming watch first sends
-  the existing keys, and a long poll starts at the current revision."
+  "Resumes a watch after the revision `after`, and returns the events. `form` is :server-sent, :lines or :poll. `until` has
+  the limits :ms and :lines-max; a long poll uses only :ms. If `after` is nil, a streaming watch first sends the existing
+  keys, and a long poll starts at the current revision."
   [server selectors after form {:keys [ms] :as until}]
   (let [url (str server "/v1/watch?" (str/join "&" selectors))
         from (when after (str "&from=" (inc after)))]

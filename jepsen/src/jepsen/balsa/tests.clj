@@ -33,7 +33,7 @@
            (java.time.format DateTimeFormatter)))
 
 (def workloads
-  "A map from each workload's name to the function that builds it from the options."
+  "A map from each workload's name to a function that takes the options and returns the workload."
   (merge
    etcd/workloads
    {"append" append/workload
@@ -61,11 +61,11 @@
     "watch" watch/workload}))
 
 (def key-workloads
-  "The workloads that read and write keys, and can do so either over HTTP or, with --client java, through the Java client."
+  "The key-value workloads that support --client java. With that option, they use the Java client instead of plain HTTP."
   ["append" "bank" "long-fork" "member" "queue" "register" "set" "txn"])
 
 (defn java?
-  "Returns whether these options run one of key-workloads, or client-register, through the Java client."
+  "Returns whether these options select --client java or the client-register workload."
   [{:keys [client-kind workload]}]
   (or (= "java" client-kind) (= "client-register" workload)))
 
@@ -86,18 +86,20 @@
   (some #(some->> (unfit opts %) (str "the fault " (name %) " ")) nemesis))
 
 (def fault-groups
-  "Names for groups of faults. A run uses those faults of a group that are compatible with its options."
+  "A map from each group's name to its faults. If one of a group's faults is incompatible with the options, the run skips
+  that fault."
   {:all (keys nemesis/faults), :operator [:backup :compact :transfer]})
 
 (defn with-groups-expanded
-  "Replaces each fault group in :nemesis with those of its faults that are compatible with the options. Keeps the
-  original names in :faults-name."
+  "Replaces each fault group in :nemesis with the group's faults, omitting any that are incompatible with the options. Keeps
+  the original names in :faults-name."
   [opts]
   (let [expanded (fn [fault] (if-let [group (fault-groups fault)] (sort (remove #(unfit opts %) group)) [fault]))]
     (assoc opts :faults-name (map name (:nemesis opts)), :nemesis (distinct (mapcat expanded (:nemesis opts))))))
 
 (def main-matrix
-  "The tests of test-main: the main workloads, each with the faults most likely to break it and any further options."
+  "The tests of test-main, each as [workload faults] or [workload faults options]. Each main workload is paired with the
+  faults that are most likely to break it."
   [["register" [:partition]]
    ["register" [:brief-cuts] {:concurrency 24}]
    ["register" [:restart]]
@@ -168,15 +170,17 @@
     (shares-clients? opts) java-client/shared))
 
 (defn- with-limits
-  "Raises :more-time, the time by which a run may exceed its time limit, to at least 30 s per kind of fault. If the workload
-  is client-register or is listed in key-workloads, also sets :successes-min, the number of operations that must succeed."
+  "Raises :more-time to at least 30 s per kind of fault. :more-time is the time by which a run may exceed its time limit. If
+  the workload is client-register or is listed in key-workloads, also sets :successes-min, the number of operations that must
+  succeed."
   [{:keys [faults rate time-limit workload] :as test}]
   (cond-> (update test :more-time #(max (or % evidence/more-time-max-s) (* 30 (count faults))))
     (some #{workload} (conj key-workloads "client-register"))
     (assoc :successes-min (quot (* time-limit (min rate 200)) 20))))
 
 (defn prepare
-  "Builds a test from the options, with its workload, its nodes and a new directory for its results."
+  "Builds a test map from the options. The map includes the workload, the node names, and the path of a new results
+  directory."
   [{:keys [workload nemesis faults-name nodes seed via] :as opts}]
   (let [opts (assoc opts
                     :jar (:jar opts jar)
@@ -192,12 +196,12 @@
            (select-keys opts [:more-time]))))
 
 (defn stored
-  "Reconstructs the test of an earlier run from its directory."
+  "Reads an earlier run's directory, and returns that run's test map."
   [dir]
   (let [test (edn/read-string (slurp (io/file dir "test.edn")))]
     (merge (workload-of test) test {:dir dir})))
 
 (defn analyze
-  "Checks the stored history of an earlier run again."
+  "Rechecks the stored history of an earlier run."
   [dir]
   (core/analyze (stored dir) (history/read! (io/file dir "history.edn"))))

@@ -4,8 +4,8 @@
             [jepsen.balsa.history :as history]))
 
 (def ^:private ops-max
-  "The maximum number of operations to show, because browsers are slow with more. A longer history is reduced to its latest
-  operations."
+  "The maximum number of operations to show, because a larger page is slow in a browser. If the history is longer, only its
+  latest operations are shown."
   5000)
 
 (def ^:private nanos-per-pixel 1000000)
@@ -23,7 +23,7 @@
   (str/escape (str text) {\< "&lt;", \> "&gt;", \& "&amp;", \" "&quot;"}))
 
 (defn- block
-  "Renders an operation as a box that extends from its invocation to its completion."
+  "Renders an operation as a box. The box extends from the operation's invocation to its completion."
   [origin threads {:keys [process type f value error time invoked] :as op}]
   (let [start (:time invoked time)
         column (if (= :nemesis process) 0 (inc (mod process threads)))]

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.txn
-  "The transaction workload: optimistic transactions on several lists. The client reads the lists that it will append to,
-  commits on the condition that they are unchanged, and retries on a conflict. Checked by jepsen.balsa.lists."
+  "The transaction workload: optimistic transactions on several lists. The client first reads the lists that it will append
+  to. It then commits on the condition that those lists are unchanged, and retries on a conflict. Checked by
+  jepsen.balsa.lists."
   (:require [jepsen.balsa.append :as append]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -13,8 +14,9 @@
 (def ^:private attempts-max 8)
 
 (defn- transaction
-  "Builds the transaction request for the steps. For each key that a step appends to, `seen` has the :value and :modRevision
-  that were read. If one of those keys has changed, the :else branch reads all of them again."
+  "Builds the transaction request for the steps. A step is [:r k nil] or [:append k element]. `seen` maps the key of each
+  append to that key's last observed :value and :modRevision. If any key in `seen` has changed, the :else branch reads all
+  keys in `seen` again."
   [steps seen]
   {:if (for [[k {:keys [modRevision]}] seen] {:key k, :modRevision (or modRevision 0)})
    :then (for [[f k v] steps]
@@ -24,8 +26,8 @@
    :else (for [k (keys seen)] {:get {:key k}})})
 
 (defn- commit!
-  "Runs the steps as a transaction. Returns the steps with the results of their reads filled in, or nil if every attempt had
-  a conflict."
+  "Runs the steps as a transaction. Returns the steps, in which each read step now holds the list that it read. Returns nil
+  if every attempt had a conflict."
   [server steps]
   (let [written (distinct (for [[f k] steps :when (= :append f)] k))
         found (fn [k] (let [{:keys [found mod-revision]} (kv/get server k)]

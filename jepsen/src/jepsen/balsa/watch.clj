@@ -1,6 +1,6 @@
 (ns jepsen.balsa.watch
-  "The watch workload. While other clients write, watchers are repeatedly disconnected, at random or by a fault, and resume
-  at another server after the last revision that they received. Checked by jepsen.balsa.changes."
+  "The watch workload. While other clients write, watchers are repeatedly disconnected, at random or by a fault. Each watcher
+  then connects to another server, and resumes after its last received revision. Checked by jepsen.balsa.changes."
   (:require [jepsen.balsa.changes :as changes]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -15,7 +15,7 @@
 (def ^:private patience-ms 30000)
 
 (def ^:private native-selections
-  "The selector lists that watchers use. The empty list selects all keys."
+  "The lists of selectors (query parameters) that determine which keys a watcher watches. The empty list selects all keys."
   [["prefix=w0/"] ["prefix=w1/" "prefix=w2/"] ["prefix=w2/" "key=w0/1" "key=probe"] []])
 
 (defn steps
@@ -28,7 +28,8 @@
     [:compacted]          changes were lost to compaction
     [:torn 61 {…}]        revision 61 was incomplete when later events arrived
 
-  Events after the last :whole event are omitted, because a client receives them again when it resumes."
+  A client may resume after an event that is marked :whole. Changes after the last :whole event are omitted, because the
+  client receives them again on resuming."
   [anew? initial? events]
   (loop [events events, part {}, listing? (and anew? initial?), steps (if anew? [[:anew]] [])]
     (if-let [[{:keys [type revision key value modRevision whole]} & events] (seq events)]
@@ -48,8 +49,8 @@
       steps)))
 
 (defn place
-  "Returns the watcher's position after these steps: the last revision that it has received in full, or nil if it must start
-  over. `after` is its position before the steps."
+  "Returns the watcher's position after these steps: the last fully received revision, or nil if the watcher must start over.
+  `after` is the watcher's position before the steps."
   [after steps]
   (reduce (fn [_ [_ revision]] revision) after steps))
 
@@ -69,13 +70,14 @@
       watcher)))
 
 (defn- native-watch
-  "Returns the events of a watch on a node's native API. This is the default if the test has no :watch function."
+  "Watches through a node's native API, and returns the events. This function is used unless the test has its own :watch
+  function."
   [test node & arguments]
   (apply stream/watch (db/url test node) arguments))
 
 (defn- listen!
-  "Connects the watcher to a random server other than the server that it used last. Picks the protocol at random: Server-Sent
-  Events, JSON lines or long polling. Returns the watcher with the received steps appended to its :steps."
+  "Connects the watcher to a random server, excluding the watcher's previous server. Picks the protocol at random:
+  Server-Sent Events, JSON lines or long polling. Returns the watcher with the received steps appended to its :steps."
   [test {:keys [selectors after node] :as watcher} until]
   (let [node (random/one-of (remove #{node} (:nodes test)))
         form (random/one-of [:server-sent :lines :poll])
@@ -84,7 +86,8 @@
     (assoc watcher :node node, :after (place after done), :steps (into (:steps watcher []) done))))
 
 (defn- listen-to-the-end!
-  "Keeps watching until the watcher has reached the current revision. Returns the watcher, marked :behind? on a timeout."
+  "Keeps watching until the watcher has reached the current revision. Times out after patience-ms. Returns the watcher, with
+  :behind? true if the watcher has not caught up."
   [test server watcher]
   (let [{:keys [revision]} (kv/get server "ready")
         end (+ (System/currentTimeMillis) patience-ms)]
@@ -94,7 +97,9 @@
         (recur (listen! test watcher {:ms 1000, :lines-max Long/MAX_VALUE}))))))
 
 (defn- watch!
-  "Performs a :watch operation, and returns it with the steps that its watcher received."
+  "Performs a :watch operation, and returns the completed operation. The operation's value includes the received :steps. With
+  :to-the-end?, the outcome is :ok if the watcher caught up, and :info if not. Without :to-the-end?, the operation fails if
+  the watcher received no steps."
   [test server watchers {{:keys [watcher to-the-end?]} :value, :as op}]
   (let [{:keys [id selectors] :as before} (borrow! test watchers watcher)
         {:keys [steps behind?] :as after} (if to-the-end?

@@ -10,8 +10,8 @@
   (into-array CallOption chosen))
 
 (defn connect
-  "Returns a new client that connects to :url, or to all of :urls. The optional :consistency is the name of the default
-  Consistency for reads. If :without-sessions is true, the client's write sessions are disabled."
+  "Returns a new client that connects to all of :urls, or to :url if :urls is absent. The optional :consistency is the name
+  of the default Consistency for reads. If :without-sessions is true, the client's write sessions are disabled."
   ^BalsaClient [{:keys [url urls consistency without-sessions]}]
   (-> (BalsaClient/builder)
       (.endpoints ^"[Ljava.lang.String;" (into-array String (or urls [url])))
@@ -41,8 +41,8 @@
     .start))
 
 (defn disturbed
-  "Calls f on a new thread and returns its result. If the map has a :fault and f is still running after :after-ms, injects
-  that fault: :interrupt interrupts f's thread, and :close calls close!."
+  "Calls f on a new thread and returns its result. If the first argument has a :fault and f is still running after :after-ms,
+  injects that fault: :interrupt interrupts f's thread, and :close calls close!."
   [{:keys [fault after-ms]} close! f]
   (let [result (promise)
         thread (spawn! #(deliver result (f)))]

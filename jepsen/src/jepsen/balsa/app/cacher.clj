@@ -1,6 +1,7 @@
 (ns jepsen.balsa.app.cacher
   "A test application that modifies the keys under a prefix, and records snapshots of a CachedPrefix, the Java client's local
-  copy of those keys. Each write also updates the manifest, a key whose value lists all other keys and their values."
+  copy of those keys. Each write also updates the manifest key. The manifest lists all other keys under the prefix, with
+  their values."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base])
   (:import (io.balsa.client BalsaClient CachedPrefix CallOption Consistency KeyValue Txn TxnCondition TxnOperation)
@@ -16,8 +17,9 @@
   (some-> item KeyValue/.valueText edn/read-string))
 
 (defn- view
-  "Returns a snapshot of the cache, with its :items and its :manifest. :revision is the mod revision of the manifest key, or
-  0 if that key is missing. :claimed is the revision that the cache reported just before the snapshot was taken."
+  "Returns a snapshot of the cache, as a map. :manifest is the parsed value of the manifest key, and :items maps the number
+  of each other key to its value. :revision is the mod revision of the manifest key, or 0 if that key is missing. :claimed is
+  the cache's own revision, read just before the snapshot."
   [^CachedPrefix cache]
   (let [claimed (.revision cache)
         items (update-keys (into {} (.snapshot cache)) str)
@@ -28,7 +30,7 @@
      :items (into {} (for [[k item] (dissoc items manifest-key)] [(parse-long (subs k (count prefix))) (parse item)]))}))
 
 (defn- sample!
-  "Records a snapshot of the cache, and returns it."
+  "Appends a snapshot of the cache to :views, and returns the snapshot."
   [{:keys [cache views]}]
   (locking views
     (peek (swap! views conj (view cache)))))
@@ -53,7 +55,7 @@
 
 (defn- write!
   "In one transaction, writes the value :id to each key in :puts, deletes each key in :deletes, and updates the manifest.
-  Fails with :conflict if another client changed the manifest concurrently."
+  Returns an :ok result with the :revision, or a :fail result with the error :conflict if the manifest changed concurrently."
   [^BalsaClient client {:keys [id puts deletes]}]
   (let [^String k manifest-key
         current (.orElse (.get client k (base/options (CallOption/consistency Consistency/LINEARIZABLE))) nil)
@@ -69,9 +71,9 @@
       {:type :fail, :error :conflict})))
 
 (defn- read!
-  "Waits until the cache reaches :revision, :wait-ms has elapsed, or the thread is interrupted. Then takes a snapshot. The
-  result's :views are the cache's snapshots since the previous read!, starting with the last snapshot that the previous read!
-  returned."
+  "Waits for the cache to reach :revision, and then takes a snapshot. The wait ends early after :wait-ms (if given), if the
+  thread is interrupted, or if the cache is closed. The result's :views are the last snapshot from the previous read!, if
+  any, followed by all later snapshots."
   [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
   (let [reached (try
                   (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))
@@ -80,7 +82,7 @@
     {:type :ok, :awaited revision, :reached reached, :views (vec (dedupe (first (swap-vals! views (comp vector peek)))))}))
 
 (defn- respond!
-  "Runs a command, and injects the fault that its argument specifies, if any."
+  "Runs a command, and injects the :fault in `argument`, if any; see base/disturbed."
   [state command argument]
   (let [{:keys [client] :as opened} (open! state)]
     (base/disturbed argument #(reconnect! state)

@@ -7,9 +7,9 @@
 (def ^:private poll-ms 10)
 
 (defn- lead!
-  "Runs as the leader's task during one term (period of leadership). Adds the term to the :terms queue as a map of its :lease
-  and two promises, :finished and :interrupted. Then blocks until :finished is delivered or the candidate withdraws. An
-  interrupt does not end the wait; it only delivers :interrupted."
+  "Runs as the leader's task during one term (period of leadership). Adds the term to the :terms queue as a map with the keys
+  :lease, :finished and :interrupted. The last two are promises. Then blocks until :finished is delivered or the candidate
+  withdraws. An interrupt does not end the wait; it only delivers :interrupted."
   [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
   (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
     (.add terms term)
@@ -32,9 +32,9 @@
   {:type :fail, :error error})
 
 (defn await-term!
-  "Waits until the candidate next becomes the leader, and returns an :ok result that describes the term; see lead!. Withdraws
-  the candidate and returns a :fail result if the wait times out, the thread is interrupted, or the promise `closed` is
-  delivered."
+  "Waits until the candidate next becomes the leader, and returns the term's map (see lead!) with :type :ok and the
+  :candidate added. Withdraws the candidate and returns a :fail result if the wait times out, the thread is interrupted, or
+  the promise `closed` is delivered."
   [{:keys [^LinkedBlockingQueue terms] :as candidate} wait-ms closed]
   (try
     (loop [deadline (+ (System/nanoTime) (* 1000000 (long wait-ms)))]

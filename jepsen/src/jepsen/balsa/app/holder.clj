@@ -1,6 +1,6 @@
 (ns jepsen.balsa.app.holder
-  "A test application that acquires a grant (a lock, leadership or a permit), writes while holding it, and releases it. The
-  application's state is an atom with its settings, its :client, and its most recent :grant."
+  "A test application that acquires a grant (a lock, leadership or a permit), writes while holding the grant, and then
+  releases it. The application's state is an atom with its settings, its :client, and its most recent :grant."
   (:require [clojure.edn :as edn]
             [jepsen.balsa.app.base :as base]
             [jepsen.balsa.app.candidate :as candidate])
@@ -35,8 +35,8 @@
   (connect! state))
 
 (defn- acquire!
-  "Acquires a lock, a permit or leadership, depending on the :recipe setting, and waits up to :wait-ms for it. Returns an :ok
-  result with the :lease, or a :fail result. Exceptions from the client are not caught."
+  "Waits up to :wait-ms to acquire a lock, a permit or leadership, depending on the :recipe setting. Returns an :ok result
+  with the :lease, or a :fail result. Exceptions from the client are not caught."
   [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} {:keys [wait-ms read?]}]
   (let [ttl (Duration/ofMillis ttl-ms)
         wait (Duration/ofMillis wait-ms)
@@ -50,8 +50,8 @@
       :election (candidate/await-term! (or candidate (candidate/join! lock)) wait-ms closed))))
 
 (defn- take!
-  "Tries to acquire a grant, and injects the command's :fault, if any, while waiting. A successful response identifies the
-  grant by :key, which is a fencing token or the key of a permit."
+  "Tries to acquire a grant. If the command has a :fault, injects it during the wait. In a successful response, :key
+  identifies the grant: it is the permit's key for a semaphore, and otherwise the fencing token."
   [state command]
   (let [before @state
         {:keys [lease] :as grant} (base/disturbed command #(reconnect! state)
@@ -65,7 +65,7 @@
 
 (defn- guarded-write!
   "Makes a write that succeeds only if the lock or permit is still held. Returns the write's revision, or nil if the servers
-  rejected it."
+  rejected the write."
   [^BalsaClient client lease]
   (if (instance? Permit lease)
     (let [key (Permit/.key lease)
@@ -81,23 +81,24 @@
         (catch FenceLostException _ nil)))))
 
 (defn- write!
-  "Writes with the current grant, even if it has expired. The response includes the lease state that the client reported
-  just before the write."
+  "Writes with the current grant, even if the grant has expired. The response includes the client's view of the lease just
+  before the write: :alive? and :remaining (in nanoseconds)."
   [{:keys [client], {:keys [^Lease lease]} :grant}]
   (merge {:alive? (.isAlive lease), :remaining (.toNanos (.remaining lease))}
          (base/outcome #(hash-map :type :ok, :revision (guarded-write! client lease)))))
 
 (defn- unreported-loss?
-  "Returns whether the lease has been lost, but the client did not notify the application within notification-timeout-ms. The
-  client must complete the future from lost() and, in an election, also interrupt the leader's task."
+  "Returns true if the lease has been lost and the client does not notify the application within notification-timeout-ms. To
+  notify the application, the client must complete the future returned by lost() and, in an election, also interrupt the
+  leader's task."
   [{:keys [^Lease lease interrupted]}]
   (and (not (.isAlive lease))
        (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
 
 (defn- release!
   "Releases the grant. With :interrupt?, does so on a thread whose interrupt flag is set. In an election, the leader closes
-  its LeaderElection, and makes one more write (:last-write) before its task returns. With :stay?, the leader only ends its
-  task, and remains a candidate."
+  its LeaderElection, and makes one more write (:last-write) before its task returns. With :stay?, the leader instead ends
+  its task without closing the LeaderElection, and so remains a candidate."
   [state {:keys [interrupt? stay?]}]
   (let [{:keys [lease candidate finished] :as grant} (:grant @state)
         response {:unreported-loss? (unreported-loss? grant)}

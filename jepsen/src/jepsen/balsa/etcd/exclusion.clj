@@ -1,12 +1,13 @@
 (ns jepsen.balsa.etcd.exclusion
   "Checks the operations of jepsen.balsa.etcd.holders. Leases never expire in those workloads, so a client holds a lock from
-  the moment it receives the grant until it starts to release the lock."
+  the moment the grant arrives until the client starts to release the lock."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
 (def ^:private cases-min
   "A run is conclusive only if at least this many holders had to retry their acquisition, and at least this many holders had
-  a repeated call fail while they held the lock."
+  a failure among their repeated calls. A repeated call is an acquisition request that a holder sends again while holding the
+  lock."
   3)
 
 (defn- summary
@@ -15,8 +16,9 @@
   (select-keys op [:index :value :lease :abandoned :held]))
 
 (defn- may-have-waited?
-  "Returns whether one of this holder's failed attempts may have waited in the lock's queue behind another client. This is
-  the case if an attempt failed, and another operation on the same lock may have been in progress during the acquisition."
+  "Returns whether one of this holder's failed attempts may have waited in the lock's queue behind another client. Two
+  conditions must hold: an attempt failed, and another operation on the same lock may have been in progress during the
+  acquisition."
   [ops {:keys [abandoned held invoked] :as holder}]
   (and (seq abandoned)
        (some #(and (not= (:index holder) (:index %))
@@ -27,17 +29,17 @@
 
 (defn- exposed-in-etcd?
   "Returns whether a bug in etcd 3.5 may have deleted the holder's key. If a call is cancelled while it waits for earlier
-  keys in the queue, etcd deletes the call's key, even if another call with the same lease has been granted the lock. A Lock
-  call is affected only if its key is not first in the queue. A Campaign call always enters the wait, so it can be affected
-  at any position."
+  keys in the queue, etcd deletes the call's key. It does so even if another call with the same lease has been granted the
+  lock. A Lock call is affected only if its key is not first in the queue. A Campaign call always enters the wait, so it can
+  be affected wherever its key is in the queue."
   [workload ops {:keys [abandoned held] :as holder}]
   (if (= "jetcd-election" workload)
     (or (seq abandoned) (pos? (:repeated held)))
     (may-have-waited? ops holder)))
 
 (defn- pairs
-  "Returns the pairs of holders to compare. Each holder is paired with every later holder of the same lock that overlaps it
-  in time, and with the first later holder that does not overlap it."
+  "Returns the pairs of holders to compare. Both holders in a pair held the same lock. A holder is paired with each holder
+  that started during its holding period, and with the first holder that started after that period."
   [holders]
   (for [same-name (vals (group-by :value holders))
         [holder & later] (take-while seq (iterate rest (sort-by (comp :from :held) same-name)))
@@ -47,8 +49,8 @@
 
 (defn checker
   "Checks that each lock has one holder at a time, that a holder keeps its key, and that each holder's revision exceeds the
-  previous holder's. Against the real etcd, holders that lost their keys to the bug described in exposed-in-etcd? are counted
-  as :excused instead of being reported."
+  previous holder's. In a run against the real etcd, a known bug can delete a holder's key; see exposed-in-etcd?. If that bug
+  may explain a lost key, the holder is counted as :excused and is not reported."
   [{:keys [etcd workload]} history]
   (let [ops (filter #(= :hold (:f %)) (history/completions history))
         holders (filter :held ops)

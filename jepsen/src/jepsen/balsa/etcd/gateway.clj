@@ -1,5 +1,5 @@
 (ns jepsen.balsa.etcd.gateway
-  "A client for the etcd port's JSON gateway. Its results have the same form as those of jepsen.balsa.kv and
+  "A client for the etcd port's JSON gateway. The client's results have the same form as those of jepsen.balsa.kv and
   jepsen.balsa.stream, so that the same checkers apply."
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
@@ -9,7 +9,7 @@
            (java.util Base64)))
 
 (def ^:private not-applied
-  "The errors that guarantee that a write had no effect."
+  "Each of these errors guarantees that a write had no effect."
   #{"etcdserver: no leader" "etcdserver: too many requests" "etcdserver: not capable"
     "etcdserver: requested lease not found"})
 
@@ -56,14 +56,15 @@
                              :error (keyword (str/replace (or message (str "status " status)) #"\W+" "-"))})))))
 
 (defn- prefix-range
-  "Returns the etcd key range for a prefix, which must be ASCII. An empty prefix selects all keys."
+  "Returns the etcd key range for a prefix. The prefix must be ASCII. An empty prefix selects all keys."
   [prefix]
   (if (empty? prefix)
     {:key (encode "\u0000"), :range_end (encode "\u0000")}
     {:key (encode prefix), :range_end (encode (str (str/join (butlast prefix)) (char (inc (int (last prefix))))))}))
 
 (defn- txn!
-  "Runs a transaction given in the native API's form. Supports gets, puts, and conditions on the mod revision."
+  "Converts a transaction from the native API's form, runs it, and returns etcd's response. Supports gets, puts, and
+  conditions on the mod revision."
   [url {conditions :if, :keys [then else]}]
   (let [operation (fn [{:keys [get put]}]
                     (if get
@@ -80,14 +81,15 @@
   (some-> response :kvs first item))
 
 (defn- written
-  "Returns the result of a put at revision `at`. etcd's response lacks the key's new version and create revision, so they are
-  derived from the previous key-value pair."
+  "Returns the result of a put at revision `at`. etcd's response lacks the key's new version and create revision, so this
+  function derives them from the previous key-value pair."
   [at {:keys [prev_kv]}]
   (let [{:keys [version createRevision] :or {version 0, createRevision at}} (some-> prev_kv item)]
     {:revision at, :version (inc version), :create-revision createRevision, :mod-revision at}))
 
 (defn- put!
-  "Writes a key, with a transaction if the write has a condition."
+  "Writes a key, and returns the result. A conditional write uses a transaction, and its result has :conflict true if the
+  condition fails."
   [url {:keys [key value if-match if-none-match]}]
   (if (or if-match if-none-match)
     (let [{[result] :responses, :as response} (txn! url {:if [{:key key, :modRevision (or if-match 0)}]
@@ -100,7 +102,7 @@
       (written (revision response) response))))
 
 (defn- perform!
-  "Returns the result of a call, or throws as post! does."
+  "Performs a call, and returns its result. If the call fails, throws an ex-info with :type and :error."
   [url {:keys [f key prefix] :as call}]
   (case f
     :get (let [response (post! url "kv/range" {:key (encode key)})
@@ -117,8 +119,8 @@
             {:revision (revision response), :items (map item (:kvs response))})))
 
 (defn server
-  "Returns a function that makes calls through the gateway at this URL. It can be passed as the `server` argument to the
-  functions of jepsen.balsa.kv."
+  "Returns a function that makes calls through the gateway at this URL. The function can be passed as the `server` argument
+  to the functions of jepsen.balsa.kv."
   [url]
   (fn [call]
     (try
@@ -126,27 +128,28 @@
       (catch ExceptionInfo failure (ex-data failure)))))
 
 (defn put-with-lease!
-  "Grants a lease, and writes a key that is attached to it. Returns the lease ID."
+  "Grants a lease, and writes a key that is attached to the lease. Returns the lease ID."
   [url key value ttl-ms]
   (let [{lease :ID} (post! url "lease/grant" {:TTL (quot ttl-ms 1000)})]
     (post! url "kv/put" {:key (encode key), :value (encode (str value)), :lease lease})
     lease))
 
 (defn keep-alive!
-  "Renews a lease, or throws as post! does. Also throws if the lease does not exist, which etcd reports as a TTL of 0."
+  "Renews a lease. Throws an ex-info with :type and :error if the request fails or the lease does not exist. etcd reports a
+  missing lease as a TTL of 0."
   [url lease]
   (when (zero? (number (get-in (post! url "lease/keepalive" {:ID lease}) [:result :TTL])))
     (throw (ex-info "the lease has ended" {:type :fail, :error :lease-not-found}))))
 
 (defn- progress
-  "Returns a progress event, which states that all changes up to a revision were delivered."
+  "Returns a progress event. The event states that all changes up to revision `at` were delivered."
   [at]
   {:type "progress", :revision at, :whole true})
 
 (defn events
   "Converts an etcd watch response to events in the form of jepsen.balsa.stream. The last change of each revision in the
-  response is marked :whole (a point at which the watch may resume), because an etcd client assumes that a response contains
-  only complete revisions."
+  response is marked :whole, because an etcd client assumes that a response contains only complete revisions. A watch may
+  resume after any :whole event. If from-now? is true, etcd's confirmation of a new watch becomes a progress event."
   [from-now? {:keys [created canceled compact_revision], changes :events, :as response}]
   (cond
     compact_revision [{:type "compacted"}]
@@ -161,8 +164,8 @@
 
 (defn watch
   "Like jepsen.balsa.stream/watch, but for at most one selector. An etcd watch cannot send the existing keys, so if `after`
-  is nil, this function first lists them with a range read. If `form` is :poll, it skips that listing, as a native long poll
-  does."
+  is nil, this function first lists them with a range read. If `form` is :poll, the listing is skipped, because a native long
+  poll does not send the existing keys either."
   [url [selector] after form until]
   (let [[kind text] (some-> selector (str/split #"="))
         selected (if (= "key" kind) {:key (encode text)} (prefix-range text))]
@@ -178,7 +181,7 @@
       (catch ExceptionInfo _ []))))
 
 (defn add-user!
-  "Creates a user with a password, who may read and write all keys."
+  "Creates a user with this password, and grants the user permission to read and write all keys."
   [url {:keys [user password]}]
   (post! url "auth/role/add" {:name user})
   (post! url "auth/role/grant" {:name user, :perm {:permType "READWRITE", :key (encode "\0"), :range_end (encode "\0")}})

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.etcd.holders
   "Workloads for etcd's Lock and Election services, through jetcd. An operation requests a lock with short deadlines, retries
-  at other servers, repeats the call while holding the lock, and then releases the lock. Each operation uses a new lease,
-  whose TTL is too long to expire during the operation."
+  at other servers, repeats the call while holding the lock, and then releases the lock. Each operation uses a new lease. The
+  TTL is long enough that the lease cannot expire during the operation."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.etcd.exclusion :as exclusion]
@@ -42,8 +42,8 @@
               (nil? (:error (jetcd/persist! servers #{:notleaderexception} proclaim)))))})
 
 (defn- acquire!
-  "Sends the request up to attempts-max times, with random short deadlines. Returns the successful response, if any, as
-  :grant, and the errors of the failed attempts as :abandoned."
+  "Sends the request until it succeeds, at most attempts-max times. Each attempt has a random short deadline. Returns a map:
+  :grant is the successful response, if any, and :abandoned lists the errors of the failed attempts."
   [servers request]
   (loop [abandoned []]
     (let [{:keys [result error]} (jetcd/call! servers (random/one-of [10 50 200 200 700]) request)]
@@ -67,7 +67,7 @@
   (let [from (history/now)
         repeated (repeat-call! servers request)]
     ;; If an earlier attempt failed, sometimes holds the lock for up to three seconds. That attempt may be pending at a
-    ;; paused server, and should take effect while the lock is still held.
+    ;; paused server. The longer hold gives the attempt time to take effect before the release.
     (Thread/sleep (long (random/below (if (and (seq abandoned) (zero? (random/below 8))) 3000 60))))
     (let [held {:from from, :revision (revision grant), :repeated repeated, :kept? (kept? servers grant), :to (history/now)}]
       (jetcd/call! servers #(release % grant))

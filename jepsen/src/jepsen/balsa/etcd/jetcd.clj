@@ -1,5 +1,6 @@
 (ns jepsen.balsa.etcd.jetcd
-  "Calls through jetcd and gRPC, each with its own deadline. After a failure, the next call goes to another server."
+  "Makes gRPC calls through jetcd, and gives each call its own deadline. After a failure, the next call goes to another
+  server."
   (:require [clojure.string :as str])
   (:import (io.etcd.jetcd ByteSequence Client ClientBuilder)
            (io.etcd.jetcd.common.exception EtcdException)
@@ -16,8 +17,8 @@
 (def ^:private outage-ms-max 120000)
 
 (def ^:private logging
-  "Suppresses log messages about failed calls, which the history already records. Keeps a reference to gRPC's logger, which
-  would otherwise be garbage-collected and lose its level."
+  "Suppresses log messages about failed calls, because the history already records those failures. Keeps a reference to
+  gRPC's logger. Without the reference, the logger would be garbage-collected and lose its level."
   (delay (.setLevel ^ch.qos.logback.classic.Logger (LoggerFactory/getLogger "io.etcd.jetcd")
                     ch.qos.logback.classic.Level/ERROR)
          (doto (Logger/getLogger "io.grpc") (.setLevel Level/WARNING))))
@@ -33,15 +34,15 @@
   (.toString data StandardCharsets/UTF_8))
 
 (defn- builder
-  "Returns a client builder with these nodes as endpoints and the test's :login, if any. Other settings are jetcd's
-  defaults."
+  "Returns a client builder whose endpoints are these nodes. If the test has a :login, the builder uses those credentials.
+  Other settings are jetcd's defaults."
   ^ClientBuilder [{:keys [etcd-url login] :as test} nodes]
   (force logging)
   (cond-> (.endpoints (Client/builder) ^String/1 (into-array String (map #(etcd-url test %) nodes)))
     login (-> (.user (->bytes (:user login))) (.password (->bytes (:password login))))))
 
 (defn default-client
-  "Returns a client that connects to all servers, and uses jetcd's default retries and timeouts."
+  "Returns a client that connects to all servers. The client uses jetcd's default retries and timeouts."
   ^Client [test]
   (.build (builder test (:nodes test))))
 
@@ -79,8 +80,9 @@
     (keyword (str/replace (str/lower-case text) #"[\W_]+" "-"))))
 
 (defn call!
-  "Waits for the future that (f client) returns, and returns its value as :result. On failure, returns an :error and switches
-  to the next server."
+  "Calls f with the current server's client, and waits for the resulting future. On success, returns {:result value}. On
+  failure, switches to the next server and returns {:error keyword}. The call's deadline is `millis`, or deadline-ms by
+  default."
   ([servers f]
    (call! servers deadline-ms f))
   ([{:keys [clients current deadline] :as servers} millis f]
@@ -92,8 +94,8 @@
        {:error (error failure)}))))
 
 (defn persist!
-  "Like call!, but retries until the call succeeds or fails with one of `final-errors`. Throws an ex-info if it still fails
-  after two minutes."
+  "Like call!, but retries until the call succeeds or fails with one of `final-errors`. Throws an ex-info if the call still
+  fails after two minutes."
   [servers final-errors f]
   (let [end (+ (System/currentTimeMillis) outage-ms-max)]
     (loop []

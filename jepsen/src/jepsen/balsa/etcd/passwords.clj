@@ -1,7 +1,7 @@
 (ns jepsen.balsa.etcd.passwords
   "The jetcd lock workload with password authentication, and with authentication tokens that expire within seconds. Each
-  thread also holds a dedicated lock for the whole run, and renews its lease through a separate client. jetcd never refreshes
-  the token of that client's keep-alive stream, so the servers must accept renewals with an expired token."
+  thread also holds a dedicated lock for the whole run, and renews that lock's lease through a separate client. jetcd never
+  refreshes the token of that client's keep-alive stream, so the servers must accept renewals even if the token has expired."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
@@ -20,7 +20,7 @@
 (def ^:private token-s 2)
 
 (def ^:private ttl-s
-  "The lease TTL. It is longer than any fault, so that only rejected renewals make a lease expire."
+  "The lease TTL. It is longer than any fault, so that a lease expires only if its renewals are rejected."
   60)
 
 (defn- add-user!
@@ -34,8 +34,10 @@
       (reset! user-added? true))))
 
 (defn- keep-lock!
-  "Acquires a lock and starts renewing its lease with a separate client. The result's :renewal is an atom that holds a
-  promise, which each successful renewal delivers. To wait for the next renewal, put a new promise in the atom."
+  "Acquires a lock, and starts renewing the lock's lease through a separate client. Waits for the first renewal or error.
+  Returns a map with that client (:renewer), the lock's :grant, and two atoms. :errors collects the errors of the keep-alive
+  stream. :renewal holds a promise, and each successful renewal delivers the current promise. To wait for the next renewal,
+  put a new promise in :renewal."
   [test servers]
   (let [result! #(:result (jetcd/persist! servers #{} %))
         lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))
@@ -55,7 +57,8 @@
     {:renewer renewer, :grant grant, :renewal renewal, :errors errors}))
 
 (defn- inspect!
-  "Waits up to half a TTL for another renewal, and then checks whether the lock is still held."
+  "Waits up to half a TTL for another renewal, and then checks whether the lock is still held. Returns the two outcomes as
+  :renewed? and :kept?, and the counts of the keep-alive stream's errors as :errors."
   [{:keys [grant renewal errors]} servers]
   {:renewed? (deref (reset! renewal (promise)) (* 500 ttl-s) false)
    :kept? ((:kept? holders/lock) servers grant)

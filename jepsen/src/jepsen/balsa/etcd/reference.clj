@@ -9,7 +9,8 @@
   (:import (io.balsa.testkit ServerProcess)))
 
 (defn- server
-  "Returns a node's etcd process, not yet started. It serves the harness on the HTTP port, and the clients on the etcd port."
+  "Returns a node's etcd process, not yet started. The process serves the harness on the HTTP port, and the clients on the
+  etcd port."
   [{:keys [dir etcd etcd-ports nodes] :as test} net node]
   (let [{:keys [host http]} (net/address net node)
         peer-url #(str "http://" (net/dialled net % %))

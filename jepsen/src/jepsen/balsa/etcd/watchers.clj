@@ -1,6 +1,7 @@
 (ns jepsen.balsa.etcd.watchers
-  "The jetcd watch workload. Each client writes keys, and watches all of them for the whole run. Resuming a broken watch is
-  left to jetcd. A :poll operation returns the entries that the watch's listener has received since the previous poll:
+  "The jetcd watch workload. Each client writes keys, and watches all of the workload's keys for the whole run. The client
+  relies on jetcd to resume a broken watch. A :poll operation returns the entries that the watch's listener has received
+  since the previous poll:
 
     [:event revision value], [:created revision] for each new stream, [:error reason], and [:ended]."
   (:require [jepsen.balsa.checker :as checker]
@@ -41,7 +42,8 @@
             (onCompleted [_] (swap! log conj [:ended])))))
 
 (defn- put
-  "Returns a function of a jetcd client that writes this value to one of the workload's keys, chosen at random."
+  "Picks one of the workload's keys at random, and returns a function for jetcd/call!. The function takes a jetcd client, and
+  writes this value to that key."
   [value]
   (let [k (jetcd/->bytes (str "w/" (random/below 5)))]
     #(.put (.getKVClient ^Client %) k (jetcd/->bytes value))))
@@ -52,8 +54,8 @@
   (.getRevision (.getHeader response)))
 
 (defn- catch-up!
-  "Writes a key, and waits until the watcher's log contains the event for that write, the watch has ended, or catch-up-ms-max
-  has elapsed. Returns the write's revision."
+  "Writes a key, and waits until the watcher's log has an event at or after the write's revision. The wait ends early if the
+  watch ends or catch-up-ms-max elapses. Returns the write's revision."
   [servers log]
   (let [wanted (revision (:result (jetcd/persist! servers #{} (put "marker"))))
         end (+ (System/currentTimeMillis) catch-up-ms-max)
@@ -92,16 +94,17 @@
     (jetcd/close! servers)))
 
 (defn- skipped
-  "Returns the revisions to which the watch may have skipped ahead because of a bug in jetcd. After a stream breaks, jetcd
-  resumes from the revision of the latest :created response, even if events before that revision have not arrived yet."
+  "Returns the revision of each :created entry that is directly followed by an :error entry. A bug in jetcd may have made the
+  watch skip ahead to these revisions: after a stream breaks, jetcd resumes from the revision of the latest :created
+  response, even if events before that revision have not arrived yet."
   [log]
   (for [[[kind at] [next-kind]] (partition 2 1 log)
         :when (= [:created :error] [kind next-kind])]
     at))
 
 (defn- examine
-  "Returns the anomalies in one watcher's polls, by kind. `writes` is a sorted map from each known revision to the value that
-  was written at it."
+  "Checks one watcher's polls, and returns a map from each kind of anomaly to its examples. `writes` is a sorted map from
+  each known revision to the value that was written at that revision."
   [writes [watcher polls]]
   (let [log (mapcat :log polls)
         events (for [[kind at value] log :when (= :event kind)] [at value])
@@ -120,9 +123,9 @@
            (found :wrong-values (remove (fn [[at value]] (= value (writes at))) events)))))
 
 (defn checker
-  "Checks that no watch ends, and that each receives every write once and in order, except for events that jetcd itself
-  skips. The faults :kill-all, :quorum and :restart should break watch streams, so with those faults the result is :unknown
-  until a watch has been resumed."
+  "Checks that no watch ends, and that each watch receives every write once and in order. An event may be missing if jetcd
+  itself may have skipped it; see `skipped`. The faults :kill-all, :quorum and :restart should break watch streams, so a run
+  with any of those faults is conclusive only if a watch has been resumed."
   [{:keys [faults]} history]
   (let [ops (filter #(= :ok (:type %)) (history/completions history))
         polls (group-by :watcher (filter :watcher ops))

@@ -70,9 +70,9 @@
     {:anomalies [:lock-lost], :time-limit 20}]])
 
 (def ^:private careless-cleanup
-  "The patch for a planted bug: a cancelled Lock or Campaign call deletes its key in the lock's queue, even if an earlier
-  call created that key and still uses it. The delete is conditional, so it has no effect if a later call has rewritten the
-  key."
+  "The patch for a planted bug: a cancelled Lock or Campaign call deletes its key from the lock's queue, even if an earlier
+  call created that key and still uses the key. The delete is conditional, and has no effect if a later call has rewritten
+  the key."
   [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.health.attribution
-  "Checks the member health that servers report in /v1/cluster during a long fault. Only reports from a healthy majority are
-  checked: a majority whose servers have no fault and can all reach each other."
+  "Checks that /v1/cluster reports each member's health correctly during a long fault. Only reports from a healthy majority
+  are checked. A majority is healthy if its servers have no fault and can all reach each other."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.health.periods :as periods]
             [jepsen.balsa.history :as history]))
@@ -21,14 +21,14 @@
    :hung-disk #{"stuck"}})
 
 (def ^:private health-without-fault
-  "The health values that may be reported for a server that has no injected fault. On an overloaded machine, any server can
-  be slow, lag, or miss the deadline of a health check."
+  "The acceptable health values for a server without an injected fault. On an overloaded machine, any server can be slow,
+  lag, or miss the deadline of a health check."
   #{"up" "slow" "behind" "unknown"})
 
 (defn- expectations
-  "Returns a map from each node to the health values that may be reported for it. The reports come from the `observers`,
-  which are the servers that belong to a healthy majority. Returns nil while a server is starting, and during a partial
-  partition, because the correct health then depends on timing or on the current leader."
+  "Returns a map from each node to its set of acceptable health values. The `observers` are the servers that report those
+  values; each belongs to a healthy majority. Returns nil while a server is starting or a partition is partial. In those
+  cases, the correct health depends on timing or on the current leader."
   [{:keys [cuts faults]} observers]
   (let [isolated (set (filter (fn [node] (every? #(and (cuts [node %]) (cuts [% node])) observers)) (keys faults)))
         complete (set (for [a isolated, b (remove isolated (keys faults)), cut [[a b] [b a]]] cut))]
@@ -46,8 +46,8 @@
 
 (defn- with-evidence
   "Adds :expected and :series to the period. :expected maps each node to its acceptable health values. :series has one
-  sequence of health reports per server of a healthy majority. Returns nil if the period cannot be checked: if the expected
-  health is uncertain, no write succeeded, or no server sent enough reports."
+  sequence of health reports per server of a healthy majority. Returns nil if no majority is healthy, the expected health is
+  uncertain, no write succeeded, or no server sent enough reports."
   [writes reports {:keys [start end] :as period}]
   (let [observers (into #{} cat (periods/healthy-majorities period))
         expected (when (seq observers) (expectations period observers))
@@ -60,8 +60,8 @@
           (assoc period :expected expected :series series))))))
 
 (defn- misattributions
-  "Returns the period's violations. A violation is a sequence of wrong reports by one server about one member that is long
-  enough to satisfy lasting?."
+  "Returns the period's violations. A violation is a run of consecutive wrong reports by one server about one member. The run
+  must be long enough to satisfy lasting?."
   [{:keys [expected faults series]}]
   (for [reports series
         [node acceptable] expected
@@ -75,7 +75,7 @@
 
 (defn checker
   "Returns an invalid result if a server kept reporting the wrong health for a member; see lasting?. Otherwise, returns
-  :unknown unless each kind of disk fault in the test was active in at least one period that could be checked."
+  :unknown unless each kind of disk fault in the test was active in at least one checked period; see with-evidence."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))

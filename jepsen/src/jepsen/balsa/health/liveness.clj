@@ -15,8 +15,8 @@
   (< outage-max (- end start)))
 
 (defn- healthy-spans
-  "Returns the time spans in which one majority was continuously healthy. A span can cover several consecutive periods, so
-  that a series of short faults is also long enough to be checked."
+  "Returns the time spans in which one majority was continuously healthy. `all` is the result of periods/periods. A span can
+  cover several consecutive periods, so a series of short faults can also be checked."
   [all]
   (->> all
        (reduce (fn [spans {:keys [end epoch] :as period}]
@@ -30,21 +30,23 @@
        (filter (comp seq :majorities))))
 
 (defn- gaps
-  "Splits a span at the completion of each successful probe, and returns the parts."
+  "Splits a time span at the completion of each successful probe write, and returns the parts."
   [probes {:keys [start end] :as span}]
   (let [successes (for [{:keys [type time]} probes :when (and (= :ok type) (< start time end))] time)]
     (for [[from to] (partition 2 1 (concat [start] successes [end]))]
       (assoc span :start from :end to))))
 
 (defn- patient-probes
-  "Returns the probes with a long timeout that began and ended within a span. Probes with a short timeout can fail merely
-  because the cluster is slow."
+  "Returns the long-timeout probes that began and ended within a span. Short-timeout probes are omitted, since they can fail
+  merely because the cluster is slow."
   [probes {:keys [start end]}]
   (filter #(and (:patient? %) (< start (:time (:invoked %))) (< (:time %) end)) probes))
 
 (defn checker
-  "Returns an invalid result if no probe succeeded for longer than outage-max although a majority was healthy. Otherwise,
-  returns :unknown unless each kind of disk fault in the test was active in at least one period that could be checked."
+  "Returns an invalid result if more than outage-max passed without a successful probe although a majority was healthy. Such
+  a gap counts only if it contains a long-timeout probe. If there is no such gap, returns :unknown unless each kind of disk
+  fault in the test was active in at least one checkable period. A period is checkable if it exceeds outage-max, has a
+  healthy majority and contains a long-timeout probe."
   [test history]
   (let [probes (periods/probes history)
         all (periods/periods test history)

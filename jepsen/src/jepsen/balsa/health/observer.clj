@@ -1,6 +1,6 @@
 (ns jepsen.balsa.health.observer
-  "Records what the checkers need beyond the clients' operations: the true state of the servers, the health that they report,
-  leader changes, and stalls of the machine that runs the test."
+  "Records additional data for the checkers: the servers' true state, the servers' health reports, leader changes, and stalls
+  of the test machine."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [jepsen.balsa.db :as db]
@@ -20,13 +20,13 @@
 (def ^:private stall-ms 1000)
 
 (def ^:private ^HttpClient http
-  "A separate HTTP client for health reports, so that they never share a connection with writes. Once a connection has
-  carried a write, the server handles that connection on its Raft thread, which a hung disk can block."
+  "A separate HTTP client for health reports, so that the reports never share a connection with writes. Once a connection has
+  carried a write, the server handles that connection on the Raft thread. A hung disk can block that thread."
   (-> (HttpClient/newBuilder) (.version HttpClient$Version/HTTP_1_1) .build))
 
 (defn- servers
-  "Returns each node's :pid and the :faults of its process and disk. Returns nil while a node is being replaced, repaired, or
-  kept down to force a snapshot."
+  "Returns a map from each node to its :pid and :faults. :faults is the set of active process and disk faults. Returns nil
+  while a node is being replaced, repaired, or kept down to force a snapshot."
   [{:keys [db nodes] :as test}]
   (when (empty? @(:away db))
     (into {} (for [node nodes
@@ -46,7 +46,8 @@
     (history/record! history (assoc op :servers (servers test)))))
 
 (defn- reported-health
-  "Returns the health of each member according to a node, or nil if the request fails or is denied."
+  "Queries a node's /v1/cluster, and returns a map from each member's ID to its reported health. Returns nil if the request
+  fails or is denied."
   [test node]
   (try
     (let [request (-> (HttpRequest/newBuilder (URI/create (str (db/url test node) "/v1/cluster")))
@@ -90,7 +91,7 @@
     known-term))
 
 (defn- follow-leaders!
-  "Records the current leader, and returns a future that records its successors until the run ends."
+  "Records the current leader, and returns a future that records each new leader until the run ends."
   [test running?]
   (let [first-term (record-leader! test -1 (db/await! test "a leader" #(db/leader-status test)))]
     (future
@@ -100,8 +101,8 @@
           (recur (record-leader! test term (db/leader-status test))))))))
 
 (defn- detect-stalls!
-  "Detects stalls of the machine, which also affect the servers, because they share its CPU and disk. Repeatedly sleeps and
-  flushes a file, and records each iteration that takes too long."
+  "Detects stalls of the test machine. The servers share that machine's CPU and disk, so the stalls also affect the servers.
+  Repeatedly sleeps and flushes a file, and records each iteration that takes too long."
   [{:keys [dir history]} running?]
   (with-open [out (FileOutputStream. (io/file dir "data" "stall-detector"))]
     (loop [since (history/now)]

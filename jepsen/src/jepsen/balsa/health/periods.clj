@@ -1,8 +1,9 @@
 (ns jepsen.balsa.health.periods
-  "Finds the periods of a history in which the set of active faults is known and does not change. A period has:
+  "Divides a history into periods. Within a period, the set of active faults is known and does not change. A period has:
 
     :start, :end  times in nanoseconds
-    :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting (no health report yet)
+    :faults       a map from each node to its set of faults: :kill, :pause, :slow-disk, :hung-disk or :starting (no health
+                  report yet)
     :cuts         the links that are cut, each as [from to]
     :epoch        a counter that increases whenever servers may have been disturbed between two periods. If two consecutive
                   periods have the same epoch, a server that is healthy in both was also healthy between them."
@@ -14,13 +15,14 @@
 (def second-nanos 1000000000)
 
 (def ^:private simple-steps
-  "The nemesis operations whose effect is fully described by the state of the servers and links after them. A rolling
-  restart, for example, is excluded: it stops servers, but they are running again by the time the restart completes."
+  "The nemesis operations whose effect is fully described by the resulting state of the servers and links. A rolling restart,
+  for example, is excluded: the servers that it stops are running again by the time the restart completes."
   #{:kill :start :pause :resume :start-partition :stop-partition :turn-clocks :correct-clocks :transfer-leadership
     :slow-down-disks :speed-up-disks :hang-disks :release-disks})
 
 (defn- after-step
-  "Returns the cluster state, updated with a history record that marks the start or the completion of a nemesis operation."
+  "Applies a nemesis record to the cluster state, and returns the new state. The record marks either the start or the
+  completion of a nemesis operation."
   [state {:keys [f done? error proof servers value]}]
   (if done?
     (cond-> (-> state (update :steps dec) (assoc :servers servers))
@@ -42,7 +44,7 @@
     (after-step state event)))
 
 (defn- events
-  "Returns the records that change the state, in order of time."
+  "Returns the records that change the cluster state, in chronological order."
   [history]
   (let [{:keys [health initial-state machine-stall]} (group-by :f (history/observations history))]
     (sort-by :time (concat initial-state
@@ -54,8 +56,8 @@
 (defn- certain?
   "Returns whether the cluster's state is known well enough to check. The state is uncertain during a nemesis operation or a
   machine stall, while links are slow, while a node is being replaced or repaired, and after a server or a nemesis operation
-  has failed. With the :member or :wipe fault, it is also uncertain during a partition made with proxies, because a server
-  that has rejoined the cluster bypasses the proxies."
+  has failed. With the :member or :wipe fault, the state is also uncertain during a proxy-based partition, because a server
+  bypasses the proxies after it rejoins the cluster."
   [{:keys [faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
   (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?)
        (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
@@ -81,7 +83,8 @@
                                       (cond-> faults (not (responded pid)) (conj :starting))))})))
 
 (defn healthy-majorities
-  "Returns the set of all majorities whose servers have no fault and can all reach each other."
+  "Returns the set of the period's healthy majorities, each as a set of nodes. A majority is healthy if its servers have no
+  fault and can all reach each other."
   [{:keys [cuts faults]}]
   (->> (filter (comp empty? faults) (keys faults))
        (reduce (fn [groups node] (into groups (map #(conj % node)) groups)) [#{}])
@@ -90,8 +93,8 @@
        set))
 
 (defn coverage
-  "Summarizes which faults the checked periods cover. In the result, :by-fault maps each fault to the number of those periods
-  in which it was active. :not-judged lists the test's disk faults that were not active in any of those periods."
+  "Summarizes which faults the checked periods cover. In the result, :by-fault maps each fault to the number of checked
+  periods with that fault. :not-judged lists the test's disk faults that were not active in any checked period."
   [test judged]
   (let [by-fault (frequencies (mapcat (fn [{:keys [cuts faults]}]
                                         (into (if (seq cuts) #{:partition} #{}) cat (vals faults)))

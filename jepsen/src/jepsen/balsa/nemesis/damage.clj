@@ -1,7 +1,7 @@
 (ns jepsen.balsa.nemesis.damage
-  "Corrupts one file on each server of a minority. A server that detects the corruption must quarantine its store and catch
-  up from its peers. This fault never flips bits or zeroes pages in LMDB's meta pages or in log/tail: such corruption looks
-  like a write that a crash interrupted, so Balsa does not guarantee to detect it."
+  "Picks a minority of the servers, and corrupts one file on each. A server that detects the corruption must quarantine its
+  store and catch up from its peers. This fault never applies :bits-flipped or :pages-zeroed to log/tail or to LMDB's meta
+  pages. Such corruption looks like a torn write after a crash, so Balsa is not guaranteed to detect it."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.crashes :as crashes]
@@ -47,7 +47,7 @@
                         (.write content (int (bit-flip old (random/below 8)))))))))
 
 (defn- quarantined
-  "Returns the directories into which the node has moved its corrupt stores."
+  "Returns the node's quarantine directories. Each holds a corrupt store."
   [test node]
   (filter #(str/starts-with? (File/.getName %) "set-aside-") (.listFiles (launch/data-dir test node))))
 
@@ -63,7 +63,7 @@
 
 (defn- await-repair
   "Waits until all servers have caught up, and deletes the quarantined stores as an operator would. Returns the fault's
-  :proof, a map with an entry for each node that quarantined a store."
+  :proof as a map keyed by node. A node is included only if it quarantined a store."
   [{:keys [db] :as test} nodes]
   (run! #(db/status-soon test %) nodes)
   (let [index (db/await! test "a write" #(index-of-new-write test))]

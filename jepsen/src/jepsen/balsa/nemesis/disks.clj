@@ -6,15 +6,15 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private delays-ms
-  "The flush delays. All exceed 100 ms, the threshold at which Balsa reports a server as slow even if the other servers are
+  "The flush delays. All exceed 100 ms. At that threshold, Balsa reports a server as slow even if the other servers are
   equally slow."
   [400 250 150])
 
 (def ^:private proof-attempts 40)
 
 (defn- targets
-  "Returns the nodes whose disks to impair. A fault that is marked :lasting (see jepsen.balsa.schedule) affects one node,
-  alternating between the leader and a random follower. Any other fault affects either all nodes or the nodes that
+  "Returns the nodes whose disks to impair. A long fault, marked :lasting by jepsen.balsa.schedule, affects one node: the
+  leader if :lasting is even, and otherwise a random follower. Any other fault affects either all nodes or the nodes that
   nemesis/targets picks."
   [{:keys [nodes] :as test} {:keys [lasting]}]
   (if lasting
@@ -25,7 +25,7 @@
 
 (defn- await-blocked-flush
   "Waits up to about two seconds until one of the nodes is blocked in a flush. Returns {node :flush-blocked} as the fault's
-  :proof, or nil."
+  :proof, or nil on timeout."
   [test nodes]
   (some #(when (flushes/blocked? (.pid (db/process test %))) {% :flush-blocked})
         (take proof-attempts (cycle nodes))))

@@ -1,15 +1,15 @@
 (ns jepsen.balsa.nemesis.lag
-  "A fault that gives a server with an outdated log the best chance to be elected. A follower is killed and misses some
-  writes. Then all other servers are killed, and the follower is restarted first. After their restart, the other servers no
-  longer know which entries were committed since their last checkpoint. Those entries survive only if the servers deny their
-  votes to a candidate with an outdated log (Raft's election restriction)."
+  "A fault that tries to get a server elected although its log is outdated. A follower is killed and misses some writes. Then
+  all other servers are killed, and the follower is restarted first. After their restart, the other servers no longer know
+  which entries were committed since their last checkpoint. Those entries survive only if the other servers refuse to vote
+  for a candidate whose log is outdated (Raft's election restriction)."
   (:require [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
 (def ^:private lag-ms
-  "How long the other servers accept writes without the follower. This is short, so that a checkpoint rarely records those
-  writes as committed; see the namespace's docstring."
+  "How long the other servers accept writes without the follower. This time is short, so that a checkpoint rarely records
+  those writes as committed; see the namespace's docstring."
   150)
 
 (defmethod nemesis/invoke! :restart-lagging-first [{:keys [nodes] :as test} op]

@@ -19,8 +19,8 @@
 
 (defn becomes-whole?
   "Waits up to 15 s until every node is a voter and has caught up with the leader's current log, and returns whether that
-  happened. Only then is it safe for a node to lose its disk. The wait gives a server that is still starting time to catch
-  up. Returns nil immediately if there is no leader, or if a node is being replaced or repaired."
+  happened. Only in that state can a node safely lose its disk. The wait lets a recently started server catch up. Returns nil
+  immediately if there is no leader, or if a node is being replaced or repaired."
   [test]
   (when-let [index (when-not @(get-in test [:db :replacing?]) (:lastLogIndex (db/leader-status test)))]
     (let [end (+ (System/nanoTime) 15000000000)]
@@ -30,8 +30,8 @@
                  (do (Thread/sleep 100) (recur))))))))
 
 (defn- await-voter
-  "Waits until the node is a voter again with a new data directory, whose ID differs from `old-disk`. Returns the fault's
-  :proof. While waiting, calls absent! whenever the node is missing from the member list."
+  "Waits until the node is a voter again and its data directory ID differs from `old-disk`. Then clears :replacing?. Returns
+  the fault's :proof. While waiting, calls absent! whenever the node is missing from the member list."
   [test node old-disk absent!]
   (db/await! test (str node " votes again")
              #(let [{:keys [role dataDirectoryId]} (member test node)]
@@ -62,8 +62,8 @@
   (db/sync! test node))
 
 (defn- begin-replacement!
-  "Marks the node as :away, so that no other fault restarts it. Also sets :replacing?, so that no other node loses its disk
-  until this node is a voter again."
+  "Marks the node as :away, so that no other fault restarts the node. Also sets :replacing?, so that no other node loses its
+  disk until this node is a voter again."
   [{:keys [db]} reason node disk]
   (reset! (:replacing? db) true)
   (swap! (:away db) assoc reason [node disk]))

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.nemesis.operator
-  "Routine operator tasks: backup and compaction. They run concurrently with all other faults, which often make the tasks
+  "Routine operator tasks: backup and compaction. The tasks run concurrently with all other faults, and therefore often
   fail."
   (:require [jepsen.balsa.backup :as backup]
             [jepsen.balsa.db :as db]
@@ -10,8 +10,8 @@
   (:import (clojure.lang ExceptionInfo)))
 
 (defn- at-any-node
-  "Returns the nemesis operation with an :await function that calls f with a random node's URL. The result of f becomes the
-  operation's :proof. If a request that f makes fails, the operation has no proof."
+  "Adds an :await function to the nemesis operation, and returns the operation. That function calls f with a random node's
+  URL, and returns {node result} as the operation's :proof. If one of f's requests fails, the operation has no proof."
   [test op f]
   (let [node (random/one-of (:nodes test))]
     (assoc op :value node :await #(try
@@ -36,8 +36,8 @@
     :backup-verified))
 
 (defn compact!
-  "Turns history on, writes a key, and compacts the history up to the current revision. Throws an ex-info with :anomaly? if
-  the history then still begins before that write."
+  "Enables the store's revision history, writes a key, and compacts the history up to the current revision. Throws an ex-info
+  with :anomaly? if the compacted history still begins before that write."
   [server]
   (kv/request! server "PUT" "/v1/history" {:body {:enabled true}})
   (let [{:keys [revision]} (kv/put! server "operator/compaction" "")

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.nemesis.power
-  "Power cuts, in which disks lose everything that was not flushed. Implements the faults :power and :power-held; the latter
-  blocks some disks' flushes before the cut. Even-numbered rounds of either fault affect all servers, and odd-numbered rounds
-  affect a random subset."
+  "Power cuts, in which disks lose all unflushed data. Implements the faults :power and :power-held. :power-held also blocks
+  some disks' flushes before the cut. Even-numbered rounds (repetitions) of either fault affect all servers, and odd-numbered
+  rounds affect a random subset."
   (:require [jepsen.balsa.crashes :as crashes]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]

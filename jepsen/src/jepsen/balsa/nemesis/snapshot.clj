@@ -19,8 +19,8 @@
             (recur))))))
 
 (defn- await-compaction
-  "Waits until the leader has compacted its log beyond the current last entry, or until the timeout. Always returns nil (no
-  proof), because compaction alone does not show that a snapshot was installed."
+  "Waits until the leader has compacted its log beyond the current last entry, or until the wait times out. Always returns
+  nil (no proof), because compaction alone does not show that a snapshot was installed."
   [test]
   (when-let [end (within-timeout #(:lastLogIndex (db/leader-status test)))]
     (within-timeout #(< (inc end) (:firstLogIndex (db/leader-status test) 0))))

@@ -1,13 +1,13 @@
 (ns jepsen.balsa.net.balancer
-  "A TCP load balancer between clients and servers. Each connection goes to the next server that accepts it; there are
-  no health checks."
+  "A TCP load balancer between clients and servers. Connections are assigned round-robin, skipping any server that does not
+  accept the connection. There are no health checks."
   (:import (java.io Closeable IOException)
            (java.net InetAddress InetSocketAddress ServerSocket Socket URI)))
 
 (def ^:private connect-timeout-ms 2000)
 
 (defn- spawn!
-  "Runs f on a new daemon thread. Ignores an IOException from f, which indicates that a socket was closed."
+  "Runs f on a new daemon thread. Ignores an IOException from f, because that exception indicates a closed socket."
   [f]
   (doto (Thread. ^Runnable #(try (f) (catch IOException _closed nil)) "balancer")
     (.setDaemon true)
@@ -25,7 +25,7 @@
   (and (< (rand) @loss) (swap! lost inc)))
 
 (defn- pump!
-  "Copies one direction of a connection. If (lose?) is true for a chunk, closes the connection instead of forwarding it.
+  "Forwards data in one direction of a connection. If (lose?) is true for a chunk, drops the chunk and closes the connection.
   During a partition (see cut!), delays both data and the end of the stream."
   [{:keys [healed] :as balancer} ^Socket from ^Socket to lose?]
   (try
@@ -40,7 +40,7 @@
     (finally (disconnect! balancer [from to]))))
 
 (defn- connect
-  "Returns a socket connected to the URL's address, or nil."
+  "Returns a socket connected to the URL's address, or nil if the connection fails."
   [url]
   (let [uri (URI/create url)
         socket (Socket.)]
@@ -49,7 +49,8 @@
       (catch IOException _ (.close socket)))))
 
 (defn- relay!
-  "Connects the client to the first of the URLs that accepts."
+  "Tries the URLs in order until a server accepts a connection, and relays traffic between the client and that server.
+  Disconnects the client if every attempt fails."
   [{:keys [sockets] :as balancer} client urls]
   (swap! sockets conj client)
   (if-let [server (some connect urls)]
@@ -59,7 +60,8 @@
     (disconnect! balancer [client])))
 
 (defn open
-  "Starts a balancer for the URLs, on a free loopback port. Clients connect to its :url."
+  "Starts a balancer for the URLs, on a free loopback port. Returns the balancer as a map. Clients connect to the map's
+  :url."
   [urls]
   (let [listener (ServerSocket. 0 64 (InetAddress/getByName "127.0.0.1"))
         balancer {:url (str "http://127.0.0.1:" (.getLocalPort listener))

@@ -1,5 +1,5 @@
 (ns jepsen.balsa.net.namespaces
-  "A network that requires root: each node has a network namespace, and a cut drops packets, as in a real partition.
+  "A network in which each node has a network namespace. It requires root. A cut drops packets, as in a real partition.
   jepsen/run starts the whole run in a private namespace, so nothing here affects the host network or outlives the run."
   (:require [clojure.java.shell :as shell]
             [clojure.string :as str]
@@ -52,7 +52,7 @@
     (run-in-shell! "ip link delete bridge && umount /run/netns")))
 
 (defn- add-node!
-  "Creates a node's namespace with one address, and connects it to the shared bridge."
+  "Creates a node's namespace with one address, and connects the namespace to the shared bridge."
   [node host]
   (run-in-shell! "ip netns add" node)
   (run-in-shell! "ip link add" (str "to-" node) "type veth peer name eth0 netns" node)
@@ -64,7 +64,8 @@
   (in node "nft 'add chain ip jepsen input { type filter hook input priority 0; }'"))
 
 (defn open
-  "Creates a namespace for each node, and a bridge that connects them to each other and to the harness."
+  "Creates a namespace for each node, and returns the network. A bridge connects the namespaces to each other and to the
+  harness."
   [nodes]
   (let [address (fn [i] {:host (str "10.0.0." (+ 11 i)), :http 8081, :raft 9081})
         addresses (into {} (map-indexed (fn [i node] [node (address i)])) nodes)]

@@ -23,7 +23,7 @@
        "}\n"))
 
 (defn- await-start
-  "Waits for the PID file, which nginx writes once it listens. Throws if nginx exits first."
+  "Waits until nginx is listening, as shown by the existence of its PID file. Throws if nginx exits first."
   [^Process process prefix]
   (while (not (.exists (io/file prefix "pid")))
     (when-not (.isAlive process)
@@ -31,8 +31,8 @@
     (Thread/sleep 20)))
 
 (defn with-nginx
-  "Starts nginx, calls f on the test with :nginx-url added, stops nginx, and returns the result of f. The logs of nginx stay
-  in the run's directory."
+  "Starts nginx, adds :nginx-url to the test, and calls (f test). Then stops nginx, and returns the result of f. The logs of
+  nginx stay in the run's directory."
   [{:keys [dir] :as test} f]
   (let [prefix (io/file dir "nginx")
         port (Ports/free)

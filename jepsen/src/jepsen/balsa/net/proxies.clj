@@ -13,7 +13,8 @@
                         (.port ^TcpProxy (links [from to])))))
   (command [_ _ command] command)
 
-  ;; Data from `from` to `to` can travel on connections that either node opened, so this cuts one direction of both proxies.
+  ;; Either node may have opened a connection that carries data from `from` to `to`. Therefore, cut! blocks one direction in
+  ;; each of the two proxies.
   (cut! [_ from to]
     (.cut ^TcpProxy (links [from to]) TcpProxy$Direction/FORWARD)
     (.cut ^TcpProxy (links [to from]) TcpProxy$Direction/BACK))

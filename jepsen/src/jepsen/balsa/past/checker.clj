@@ -6,15 +6,16 @@
     :replay  {:from 10, :before {key version}, :to 15, :after {key version}, :changes [[revision key value previous]]}
 
   A replay lists all keys at two revisions, and watches the changes in between. A replay that has a :node reads the complete
-  history from that server. For each key, the checker builds a timeline from the acknowledged writes and all observed
-  versions, and every read must agree with it. A write with an unknown outcome is included only if it was observed."
+  history from that server. The checker uses the acknowledged writes and all observed versions to build a timeline for each
+  key. Every read must agree with its key's timeline. If a write's outcome is unknown, the timeline includes the write only
+  if a read or a replay observed it."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.history :as history]))
 
 (def ^:private replayed-min "A run with fewer replayed changes is inconclusive." 200)
 
 (defn- values-of
-  "Returns the values of the successful operations of one kind, each with its :index."
+  "Returns the values of the successful operations whose :f is f. Adds the operation's :index to each value."
   [ops f]
   (for [op ops :when (= [f :ok] [(:f op) (:type op)])]
     (assoc (:value op) :index (:index op))))
@@ -42,14 +43,14 @@
   (set (mapcat (comp :writes :value) (filter #(= [:write :info] [(:f %) (:type %)]) ops))))
 
 (defn- timelines
-  "Returns, for each key, a sorted map from revision to value."
+  "Returns a map from each key to its timeline. A timeline is a sorted map from revision to value."
   [changes]
   (reduce (fn [all [revision key value]] (update all key (fnil assoc (sorted-map)) revision value)) {} changes))
 
 (defn- wrong-read
   "Compares an observation with its key's timeline. Returns nil if they agree, and otherwise the observation with the
-  :expected version added. The timeline is complete up to the revision `complete-to`. At later revisions, a key may also be
-  missing because of a delete with an unknown outcome."
+  :expected version added. The timeline is complete up to the revision `complete-to`. At later revisions, a missing key is
+  also accepted if a delete of that key had an unknown outcome."
   [timelines unknown complete-to {:keys [key revision found] :as observation}]
   (let [[at value] (first (rsubseq (timelines key (sorted-map)) <= revision))
         expected (when value [at value])]
@@ -58,8 +59,9 @@
       (assoc observation :expected expected))))
 
 (defn- apply-change
-  "Applies a change from a watch to the :state of the keys. Ends the reduction with a :problem if the change is out of order,
-  or reports the wrong previous version."
+  "Applies a watched change to :state, a map from key to version. Ends the reduction with a :problem in four cases: the
+  change is out of order, its previous version is wrong, it deletes a missing key, or its key has already changed in the same
+  revision."
   [{:keys [state last-revision]} [revision key value previous :as change]]
   (cond
     (< revision last-revision) (reduced {:problem :out-of-order, :change change})
@@ -87,22 +89,22 @@
 
 (defn- lost?
   "Returns whether an operation failed because its revision was unavailable or history was off. Both are anomalies, because
-  the workload turns history on and reads only revisions that must still exist. The exception is a stale read, which may find
-  history off if its server has not yet applied the command that turned it on."
+  the workload turns history on and reads only revisions that must still exist. However, a stale read may find that history
+  is off, because its server may not yet have applied the command to enable history."
   [{:keys [error value]}]
   (or (#{:compacted :future_revision} error)
       (and (= :history_off error) (not= "stale" (:consistency value)))))
 
 (defn enough
-  "Returns :unknown until enough changes have been replayed."
+  "Returns a checker result that is valid if at least replayed-min changes have been replayed, and :unknown otherwise."
   [_test history]
   (let [replayed (transduce (map (comp count :changes)) + (values-of history :replay))]
     {:valid? (if (<= replayed-min replayed) true :unknown)
      :changes-replayed replayed}))
 
 (defn check
-  "Checks a history, which may be incomplete. Without anomalies, the result is :unknown until enough changes have been
-  replayed, and the store's complete history has been replayed from every server."
+  "Checks a history, which may be incomplete. Without anomalies, the result is valid if at least replayed-min changes were
+  replayed and the store's complete history was replayed from every server. Otherwise, the result is :unknown."
   [{:keys [nodes] :as test} history]
   (let [ops (history/completions history)
         replays (values-of ops :replay)

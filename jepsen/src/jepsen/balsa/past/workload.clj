@@ -17,14 +17,14 @@
 (def ^:private key-count 12)
 (def ^:private page-size 4)
 (def ^:private span-max
-  "The maximum number of revisions that a replay of old changes covers. Also the maximum distance from the newest revision at
-  which a read or replay of recent changes starts."
+  "A limit on two distances, in revisions. A replay of old changes covers fewer than this many revisions. A read or replay of
+  recent changes starts fewer than this many revisions before the newest write."
   100)
 (def ^:private setup-attempts 1800)
 
 (defn pad
-  "Returns the text to store for a value, which is a decimal number in a string. If the number is a multiple of four, the
-  string is repeated to form a large value of about 1, 2 or 3 KiB. Other values are returned unchanged."
+  "Returns the text to store for a value. The value is a string that contains a decimal number. If the number is a multiple
+  of four, the string is repeated to form a large value of about 1, 2 or 3 KiB. Other values are returned unchanged."
   [value]
   (let [number (some-> value parse-long)]
     (if (and number (zero? (mod number 4)))
@@ -32,8 +32,8 @@
       value)))
 
 (defn unpad
-  "Reverses `pad`. If `pad` could not have produced the text, returns [:corrupt text], which is not equal to any written
-  value."
+  "Reverses `pad`. If `pad` could not have produced the text, returns the vector [:corrupt text]. That vector is not equal to
+  any written value."
   [text]
   (when text
     (let [[value] (str/split text #" " 2)]
@@ -66,7 +66,7 @@
     [(:modRevision item) (unpad (:value item))]))
 
 (defn- get-at
-  "Returns the version of a key at a revision, or nil if it did not exist."
+  "Returns the version of a key at a revision, as [revision value], or nil if the key did not exist then."
   [server {:keys [key revision consistency]}]
   (try
     (version (read! server (str "/v1/kv/" key "?revision=" revision "&consistency=" consistency)))
@@ -75,7 +75,7 @@
         (throw failure)))))
 
 (defn- list-at
-  "Lists all keys at a revision, or at \"now\". Returns the revision and the versions by key."
+  "Lists all keys at a revision, or at \"now\". Returns [revision state], where state maps each key to its [revision value]."
   [next-server revision]
   (loop [query (str "&revision=" revision), pinned nil, state {}]
     (let [page (read! (next-server) (str "/v1/kv?prefix=" prefix "&limit=" page-size query))
@@ -86,7 +86,8 @@
         [pinned state]))))
 
 (defn- changes-between
-  "Watches from one revision to another, reconnecting as needed. Returns the changes as [revision key value previous]."
+  "Watches from one revision to another, reconnecting as needed. Returns the changes as [revision key value previous]. Throws
+  if the watch times out, or if the changes have been compacted."
   [next-server from to]
   (let [deadline (+ (System/currentTimeMillis) kv/*timeout-ms*)
         fail #(throw (ex-info "the watch did not finish" {:type :fail, :error %}))]
@@ -105,15 +106,16 @@
                                        [revision key (unpad value) (version previous)]))))))))
 
 (defn- replay
-  "Lists the keys at two revisions, and watches the changes in between."
+  "Lists the keys at the revisions :from and :to, and watches the changes in between. Returns the request with the listings
+  (:before and :after) and the :changes added, and with :to as a number."
   [next-server {:keys [from to] :as request}]
   (let [[_ before] (list-at next-server from)
         [to after] (list-at next-server to)]
     (assoc request :to to, :before before, :after after, :changes (changes-between next-server from to))))
 
 (defn- write!
-  "Writes a map of keys to values atomically; a nil value deletes the key. Returns the write's :revision and the :changed
-  keys."
+  "Atomically applies `writes`, a map from key to value. A nil value deletes the key. Returns the write's :revision and the
+  :changed keys."
   [server writes]
   (let [[[key value] & others] (seq writes)]
     (cond

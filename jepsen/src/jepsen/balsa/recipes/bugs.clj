@@ -2,9 +2,10 @@
   "Planted bugs in the Java client, for use by jepsen.balsa.controls.")
 
 (def controls
-  "Two controls for each of the client's recipes (lock, election, semaphore, read-write lock and cache): one control uses
-  direct connections, and the other uses the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries
-  (:never-back) are detected only at the end of a run, so the controls for leaks have a short :time-limit."
+  "The controls, each as [bug workload faults options]. A control is a test that must detect a planted bug. Each of the
+  client's recipes (lock, election, semaphore, read-write lock and cache) has two controls: one uses direct connections, and
+  the other uses the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries (:never-back) are detected
+  only at the end of a run, so the controls for leaks have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []
@@ -27,7 +28,8 @@
     {:anomalies [:inconsistent], :via "proxy"}]])
 
 (def patches
-  "The patches for the bugs that are not in io.balsa.bugs.BugZoo, by bug name. Each patch is [file snippet replacement]."
+  "A map from a bug's name to its patches. Bugs that io.balsa.bugs.BugZoo defines are omitted. Each patch is
+  [file snippet replacement]."
   {"a failed renewal extends the lease"
    ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
    [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]

@@ -1,7 +1,7 @@
 (ns jepsen.balsa.recipes.cache
   "The workload for the Java client's CachedPrefix. Each write atomically changes a few keys and updates the manifest, a key
-  that lists all other keys with their values. A view (a snapshot of the cache) is therefore consistent only if it matches
-  its own manifest, regardless of which writes succeeded."
+  that lists all other keys with their values. A view is a snapshot of the cache. Regardless of which writes succeeded, the
+  keys in a view must match the manifest in the same view."
   (:require [clojure.string :as str]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
@@ -17,8 +17,8 @@
 (def ^:private key-count 16)
 
 (def ^:private catch-up-ms
-  "How long each cache may take to reach the newest write in the final phase: long enough for a watch to abandon an
-  unresponsive connection."
+  "How long each cache may take, in the final phase, to catch up with the newest write. This time is long enough for a watch
+  to abandon an unresponsive connection."
   75000)
 
 (def ^:private scheduled-faults
@@ -34,16 +34,16 @@
       (kv/request! server "PUT" "/v1/kv/filler" {:body value}))))
 
 (defn- miss-writes!
-  "Waits one second, and returns whether other clients wrote meanwhile."
+  "Waits one second, and returns whether another client's write was acknowledged meanwhile."
   [newest]
   (let [before @newest]
     (Thread/sleep 1000)
     (< before @newest)))
 
 (defn- read!
-  "Injects the operation's fault, if any, and collects the cache's views. Normally waits a limited time for the cache to
-  reach the newest acknowledged write. For a [:waiting …] fault, waits instead for a revision that the cache will never
-  reach, so that the application is still waiting when the fault is injected."
+  "Injects the operation's fault, if any, and returns the operation with the cache's :views (snapshots). Normally waits a
+  limited time for the cache to reach the newest acknowledged write. For a [:waiting …] fault, waits instead for a revision
+  that the cache will never reach, so that the application is still waiting when the fault is injected."
   [host newest {{[stage kind] :fault, :keys [last?]} :value, :as op}]
   (let [ask! #(merge op (program/ask! (host/program! host) [:read %]))
         catch-up! #(ask! {:revision @newest, :wait-ms %})]
@@ -64,7 +64,8 @@
       :else (catch-up! (if last? catch-up-ms 500)))))
 
 (defn- write!
-  "Tells the application to write, and records the newest acknowledged revision."
+  "Tells the application to write, and returns the completed operation. Keeps the highest acknowledged revision in the atom
+  `newest`."
   [host newest {:keys [value] :as op}]
   (let [done (merge op (program/ask! (host/program! host) [:write (update value :fault second)]))]
     (swap! newest max (:revision done 0))
@@ -97,7 +98,8 @@
     :else (and missed? (true? reached))))
 
 (defn- phantom?
-  "Returns whether a view shows a write that was never sent, that failed, or that was acknowledged with another revision."
+  "Returns whether a view (cache snapshot) shows an impossible write. A write is impossible if it was never sent, if it
+  failed, or if its acknowledged revision differs from the view's revision."
   [writes-by-id {:keys [manifest revision]}]
   (let [write (writes-by-id (:id manifest))]
     (and manifest
@@ -105,9 +107,10 @@
          (not= revision (:revision write)))))
 
 (defn check-cache
-  "Checks that every view (cache snapshot) is a state that the store had, that no cache's revision decreases, and that each
-  cache includes all writes up to the revision that it reports. Without anomalies, the result is :unknown unless the caches
-  showed at least two different states."
+  "Checks the views (cache snapshots). Every view must equal a current or past state of the store. A cache's revision must
+  never decrease, and the cache must include all writes up to its reported revision. Every cache must catch up in the final
+  phase, and no application may hang. Without anomalies, the result is :unknown unless the caches showed at least two
+  different states."
   [_test history]
   (let [done (history/completions history)
         {writes :write, reads :read} (group-by :f done)
@@ -132,7 +135,7 @@
       :hangs (filter #(= :silent (:error %)) done)})))
 
 (defn- generator
-  "Returns a generator of reads, and of writes that set two keys and delete two. Some writes are interrupted."
+  "Returns a generator of reads and writes. Each write sets two keys and deletes two others. Some writes are interrupted."
   []
   (let [ids (atom 0)]
     (fn [_test _ctx]

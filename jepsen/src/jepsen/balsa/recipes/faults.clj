@@ -1,7 +1,8 @@
 (ns jepsen.balsa.recipes.faults
-  "Faults that affect the test applications instead of the servers. They are injected concurrently with the server faults. A
-  fault is [stage kind]: the stage is what the application is doing, and the kind is what happens to it. For example,
-  [:holding :pause] pauses an application while it holds a lock. The fault is recorded as :fault in the operation's value."
+  "Faults that affect the test applications instead of the servers. These faults are injected concurrently with the server
+  faults. A fault is [stage kind]: the stage is the application's current activity, and the kind is the disruption. For
+  example, [:holding :pause] pauses an application while it holds a lock. The fault is recorded as :fault in the operation's
+  value."
   (:require [jepsen.balsa.client :as client]
             [jepsen.balsa.history :as history]))
 
@@ -20,14 +21,14 @@
   (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
 
 (defn schedule
-  "Returns a schedule that cycles through the faults, one at a time. Each fault is repeated until `effective?` returns true
-  for the completed operation that carried it."
+  "Returns a schedule that cycles through the faults, one at a time. `effective?` takes a completed operation, and returns
+  whether the operation's fault took effect. Each fault is repeated until it takes effect."
   [faults effective?]
   {:effective? effective?, :state (atom {:due 0, :faults (cycle faults)})})
 
 (defn with-next
   "Calls `invoke` with the operation, and returns the result. If the schedule's next fault is due, first replaces the
-  operation's value with {:fault fault}."
+  operation's value with {:fault fault}. No fault is due while another scheduled fault is running, or for gap-ns afterwards."
   [{:keys [state effective?]} op invoke]
   (let [{:keys [due faults] :as before} @state]
     (if (and (<= due (history/now)) (compare-and-set! state before (assoc before :due Long/MAX_VALUE)))
@@ -41,8 +42,8 @@
       (invoke op))))
 
 (defn checker
-  "Returns a checker whose result is invalid if an application crashed. Otherwise, the result is :unknown until each fault in
-  `required` has had an effect. Faults that the test cannot inject are not required."
+  "Returns a checker whose result is invalid if an application crashed. Otherwise, the result is valid if each fault in
+  `required` has had an effect, and :unknown if not. Faults that the test cannot inject are not required."
   [required effective?]
   (fn [test history]
     (let [done (history/completions history)

@@ -1,6 +1,7 @@
 (ns jepsen.balsa.recipes.holding
   "The shared workload for locks, elections and semaphores: applications acquire a grant (a lock, leadership or a permit),
-  write, and release it, with faults injected while they wait or hold. A holder that has lost its grant still writes.
+  write, and release the grant. Faults are injected while an application waits for a grant or holds one. A holder that has
+  lost its grant still writes.
 
   A recipe is a map with the settings of jepsen.balsa.app.holder, and with these keys:
     :clients  the maximum number of applications
@@ -27,7 +28,7 @@
   [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
 
 (def ^:private slow-faults
-  "The application faults that are injected one at a time, because each can block the other clients until a lease expires."
+  "The application faults that can block the other clients until a lease expires. They are therefore injected one at a time."
   [[:holding :pause] [:holding :cut] [:holding :close]])
 
 (def ^:private later-faults
@@ -37,7 +38,7 @@
 (defn- poll!
   "Polls f until its result satisfies done?, or until exclusion/expiry-ms has elapsed, and returns the last result. Time
   spent on failed calls does not count towards that limit, because leases may not expire while the cluster is unavailable. If
-  f throws an ex-info, retries for up to long-wait-ms in total."
+  f throws an ex-info, retries the call. Once long-wait-ms has elapsed in total, rethrows the exception instead."
   [f done?]
   (let [end (+ (System/currentTimeMillis) long-wait-ms)]
     (loop [left exclusion/expiry-ms]
@@ -52,9 +53,9 @@
               (recur (if result (- left poll-ms) left))))))))
 
 (defn- with-stalls
-  "Calls f, and returns its result with :stalled added: an estimate, in nanoseconds, of how long the cluster was unavailable
-  during the call. To measure this, another thread polls the application's server. All time that this thread loses to slow or
-  failed requests, or to waiting for the CPU, counts as stalled."
+  "Calls f, and returns its result with :stalled added. :stalled estimates, in nanoseconds, how long the cluster was
+  unavailable during the call. For the estimate, a second thread polls the application's server. Any time that the polling
+  thread loses to slow or failed requests, or to waiting for the CPU, counts as stalled."
   [{:keys [granted]} {:keys [server]} f]
   (let [start (history/now)
         done (promise)
@@ -66,7 +67,8 @@
     (assoc result :stalled (max 0 (- (history/now) start (* 1000000 @served-ms))))))
 
 (defn- take!
-  "Tells the application to acquire a grant, and injects the fault if its stage is :waiting."
+  "Tells the application to acquire a grant. Injects a [:waiting …] fault, if the operation has one. Returns the
+  application's response, with the times of the request (:asked) and the response (:got) added."
   [{:keys [ttl-ms read?]} host app
    {:keys [wait-ms after-ms last?], [stage kind] :fault, :or {wait-ms 15000, after-ms 20}, :as value}]
   (let [asked (history/now)
@@ -82,16 +84,17 @@
     (assoc (program/answer! app) :asked asked :got (history/now))))
 
 (defn- start-write!
-  "Tells the application to write with its grant. Returns a Clojure delay that waits for the write's result when
-  dereferenced."
+  "Tells the application to write with its grant. Returns a Clojure delay. Dereferencing the delay waits for the write's
+  result."
   [app]
   (let [asked (history/now)]
     (program/tell! app [:write])
     (delay (assoc (program/answer! app) :asked asked :answered (history/now)))))
 
 (defn- late-write!
-  "Pauses or disconnects the holder until its grant has expired. Sends the write command before resuming or reconnecting the
-  holder, so that the holder has had no chance to contact a server. Returns the result of the write."
+  "Pauses or disconnects the holder until its grant has expired, or until poll! times out. Sends the write command before
+  resuming or reconnecting the holder, so that the holder has had no chance to contact a server. Returns the result of the
+  write."
   [{:keys [granted]} {:keys [server] :as host} app kind key]
   @(host/isolated host kind
                   (fn []
@@ -123,8 +126,9 @@
            :writes (into [(assoc before :closed? closed?)] (map #(assoc % :closed? (or closed? (= :close kind)))) later))))
 
 (defn- hold!
-  "Acquires, uses and releases a grant. If the holder was paused or disconnected, it then acquires a second grant, and that
-  attempt is recorded as :again. In an election, the holder remains a candidate between the two grants."
+  "Acquires, uses and releases a grant. Returns the completed operation. If the application was paused or disconnected while
+  holding the grant, it then tries to acquire a second grant. That attempt is recorded as :again. In an election, the holder
+  remains a candidate between the two grants."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)
@@ -169,7 +173,8 @@
                     true))))
 
 (defn- generator
-  "Generates mostly acquisitions, some with a short timeout or a brief fault, and sometimes a read of the current grants."
+  "Generates acquisitions and, less often, reads of the current grants. Some acquisitions have a short timeout, or a fault
+  from brief-faults."
   [_test _ctx]
   (if (zero? (random/below 3))
     {:f :look, :value nil}
@@ -181,9 +186,10 @@
              :after-ms (random/one-of [0 2 10 40])}}))
 
 (defn- final-phases
-  "Returns the final phases, which run on a healthy cluster. First, waiters are interrupted or time out, after which no
-  entries may remain on the servers. Then the holders and all waiters but one are killed, a second apart, and the surviving
-  waiter must acquire a grant. Finally, every client must acquire a grant, after which again no entries may remain."
+  "Returns the final phases, which run on a healthy cluster. First, the waiters are interrupted or time out, and the holders
+  release their grants. Afterwards, the recipe must have no :entries left on the servers. Then the holders and all waiters
+  but one are killed, a second apart, and the surviving waiter must acquire a grant. Finally, every client must acquire and
+  release a grant, and again no :entries may be left."
   [{:keys [permits]} clients]
   (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value (assoc value :final? true)}))
         nothing-left (repeat clients {:f :look, :value :none})

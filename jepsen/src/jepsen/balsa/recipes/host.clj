@@ -5,9 +5,10 @@
             [jepsen.balsa.program :as program]))
 
 (defn open!
-  "Starts the application with a single endpoint: the node, nginx, or a load balancer for all nodes. Applications on the
-  test's first node use stale reads by default, to verify that locks, caches and the other recipes are correct regardless of
-  the client's default consistency."
+  "Starts the application, and returns its host: a map to pass to the other functions of this namespace. The application has
+  a single endpoint: the node, nginx, or a load balancer for all nodes. Applications on the test's first node use stale reads
+  by default. This setting verifies that locks, caches and the other recipes are correct regardless of the client's default
+  consistency."
   [{:keys [nginx-url nodes via] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))
@@ -20,8 +21,8 @@
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
 
 (defn program!
-  "Returns the application's process, in the form of jepsen.balsa.program. If kill! has ended the previous process, starts a
-  new process first."
+  "Returns the application's process, as created by program/start!. If kill! has ended the previous process, starts a new
+  process first."
   [{:keys [program start! killed?]}]
   (when (compare-and-set! killed? true false)
     (reset! program (start!)))

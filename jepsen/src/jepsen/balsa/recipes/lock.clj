@@ -13,13 +13,14 @@
   (mapv :fence (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))))
 
 (defn- decreases
-  "Returns the adjacent pairs of coll in which the token decreases."
+  "Returns each pair [a b] of adjacent elements for which (token b) is less than (token a)."
   [token coll]
   (filter (fn [[a b]] (< (token b) (token a))) (partition 2 1 coll)))
 
 (defn anomalies
-  "Returns the cases in which a fencing token is lower than the previous token. Three sequences are checked: the accepted
-  writes in revision order, the holders in order of acquisition, and each client's onChange notifications."
+  "Returns a map from each kind of anomaly to the cases in which a fencing token is lower than the previous token. Three
+  sequences are checked: the accepted writes in revision order, the holders in order of acquisition, and each client's
+  onChange notifications."
   [{:keys [tries holds]}]
   {:late-writes (decreases second (sort (for [{:keys [key writes]} holds, revision (keep :revision writes)] [revision key])))
    :token-decreased (decreases :key (sort-by :got (filter exclusion/confirmed? holds)))

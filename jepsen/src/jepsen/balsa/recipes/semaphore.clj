@@ -16,21 +16,21 @@
   (mapv :key (:items (kv/page server "semaphores/pool/" 1000))))
 
 (defn- entries
-  "Returns the keys of the permits in use, and the fencing token of the semaphore's internal lock, if it is held. Waiters
-  queue for that lock, and only its holder can take a permit."
+  "Returns a vector of the keys of the permits in use. If the semaphore's internal lock is held, the vector also contains
+  that lock's fencing token. Waiters queue for the internal lock, and only the lock's holder can take a permit."
   [server]
   (into (in-use server) (lock/holders server)))
 
 (defn effects
   "Returns [first-revision last-revision key] for the span of revisions in which a permit certainly existed: from the
-  permit's creation to its holder's last successful write. The revision of the creation is the last segment of the permit's
-  key."
+  permit's creation to its holder's last successful write. The last segment of the permit's key is the creation revision."
   [{:keys [key writes]}]
   (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]
     [granted (reduce max granted (keep :revision writes)) key]))
 
 (defn- anomalies
-  "Returns the cases in which the store had more permits in use than the limit."
+  "Returns a map from each kind of anomaly to the cases in which too many permits were in use. The evidence is either a read
+  of the store (:too-many-in-use) or overlapping spans of revisions (:too-many-effects)."
   [{:keys [holds looks]}]
   {:too-many-in-use (filter #(< permits (count %)) (map :value looks))
    :too-many-effects (spans/crowds permits (map effects holds))})
