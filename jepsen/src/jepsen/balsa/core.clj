@@ -138,7 +138,7 @@
   (mapv deref (mapv #(future (f %)) coll)))
 
 (defn- break-and-load!
-  "Runs the clients, probes and faults concurrently. Returns each client thread's last process ID."
+  "Runs the clients, probes and faults concurrently. Returns each client thread's last Jepsen process ID."
   [{:keys [faults seed nodes] :as test} clients]
   (let [running? (running test)
         observing (observer/start! test running?)

@@ -12,7 +12,7 @@
 
 (defn- holder
   "Returns an operation that held the lock in this interval. By default, one attempt to acquire the lock timed out
-  (:abandoned), and one call that was repeated while holding the lock failed (:repeated)."
+  (:abandoned), and one repeated call failed while the lock was held (:repeated)."
   ([from to]
    (holder from to {}))
   ([from to {:keys [lock abandoned] :or {lock "a", abandoned [:deadline-exceeded]} :as more}]

@@ -28,10 +28,10 @@
              ops)))
 
 (defn- exposed-in-etcd?
-  "Returns whether a bug in etcd 3.5 may have deleted the holder's key. If a call is cancelled while it waits for earlier
-  keys in the queue, etcd deletes the call's key. It does so even if another call with the same lease has been granted the
-  lock. A Lock call is affected only if its key is not first in the queue. A Campaign call always enters the wait, so it can
-  be affected wherever its key is in the queue."
+  "Returns whether a bug in etcd 3.5 may have deleted the holder's key. Calls with the same lease share one key in the lock's
+  queue. If one call is cancelled while it waits for its turn, etcd deletes that key, even if another of those calls has
+  acquired the lock. Lock skips the waiting step if its key is first in the queue. Campaign never skips that step, so any
+  cancelled Campaign call can trigger the bug."
   [workload ops {:keys [abandoned held] :as holder}]
   (if (= "jetcd-election" workload)
     (or (seq abandoned) (pos? (:repeated held)))

@@ -74,8 +74,9 @@
            :expected acceptable :reported (frequencies (map health run)))))
 
 (defn checker
-  "Returns an invalid result if a server kept reporting the wrong health for a member; see lasting?. Otherwise, returns
-  :unknown unless each kind of disk fault in the test was active in at least one checked period; see with-evidence."
+  "Checks the health reports in each period that is long enough and has enough evidence; see with-evidence. The result is
+  invalid if a server kept reporting the wrong health for a member; see lasting?. Otherwise, it is valid if each kind of disk
+  fault in the test was active in at least one of those periods, and :unknown if not."
   [test history]
   (let [writes (filter #(= :ok (:type %)) (periods/probes history))
         reports (filter #(= :health (:f %)) (history/observations history))
