@@ -162,10 +162,12 @@ final class Connector {
                     .whenCompleteAsync(
                             (found, unknown) -> {
                                 slow.cancel(false);
-                                if (found != null) {
+                                if (found == null) {
+                                    lookupFailed(unknown);
+                                } else if (addresses.acceptLookup(found, bypassCache)) {
                                     tryNext(Candidates.listed(addresses.resolved(found)));
                                 } else {
-                                    lookupFailed(unknown);
+                                    lookUp(true);
                                 }
                             },
                             loop);

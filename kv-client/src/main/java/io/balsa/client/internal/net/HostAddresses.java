@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,11 @@ final class HostAddresses {
     private long connectedAtNanos;
     private boolean hasSeveral;
     private long cacheDistrustedUntilNanos = System.nanoTime();
+
+    /** The last result from the JVM's DNS cache. */
+    private Set<InetAddress> cached = Set.of();
+    /** A result from that cache that a lookup past the cache has contradicted. */
+    private Set<InetAddress> contradicted = Set.of();
 
     /** The UUID in the last response from the client's cluster, or null. */
     private volatile @Nullable String cluster;
@@ -39,6 +45,20 @@ final class HostAddresses {
     boolean isSameCluster(HttpHeaders response) {
         String known = cluster;
         return response.contains("Raft-Node") && (known == null || known.equals(response.get(ExpectedCluster.HEADER)));
+    }
+
+    /**
+     * Records where a lookup's result came from. Returns false if the JVM's cache repeats a result that is known to be
+     * outdated, which must not replace the working addresses.
+     */
+    synchronized boolean acceptLookup(List<InetAddress> addresses, boolean bypassedCache) {
+        Set<InetAddress> found = Set.copyOf(addresses);
+        if (bypassedCache) {
+            contradicted = found.equals(cached) ? Set.of() : cached;
+            return true;
+        }
+        cached = found;
+        return !found.equals(contradicted);
     }
 
     /** Records the result of a lookup, and returns the addresses in the order in which to try them. */
