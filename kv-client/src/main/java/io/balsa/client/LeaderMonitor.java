@@ -43,6 +43,9 @@ final class LeaderMonitor {
 
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
+    /** Without discovery there is no status poll, so a lock wait searches at least this often. */
+    private static final Duration UNPOLLED_SILENCE_MAX = Duration.ofSeconds(5);
+
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A leader that a search has confirmed at the given time, but only slowly. */
@@ -124,7 +127,8 @@ final class LeaderMonitor {
         Long queuedAtNanos = lockWaits.get(call);
         boolean isHarmless = queuedAtNanos == null
                 ? Math.min(silentNanos, nowNanos - waiting.sinceNanos()) < waiting.spareNanos()
-                : silentNanos < (nowNanos - queuedAtNanos) / 2;
+                : silentNanos < (nowNanos - queuedAtNanos) / 2
+                        && (endpoints.learns() || silentNanos < UNPOLLED_SILENCE_MAX.toNanos());
         return (isHarmless || isKnownSlowness(call, waiting, nowNanos)) && !endpoints.isBehind(waiting.on());
     }
 

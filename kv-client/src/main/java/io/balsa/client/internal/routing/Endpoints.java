@@ -174,7 +174,7 @@ public final class Endpoints {
         return followsReplacement;
     }
 
-    boolean learns() {
+    public boolean learns() {
         return learns;
     }
 
