@@ -8,6 +8,7 @@ import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -253,6 +254,14 @@ class ConfigRefreshIT {
             files.push("application.yml", "db: {host: db3, port: 5432}");
             files.nextEvent();
             assertThat(instance.resolve("${db.host}")).isEqualTo("db3");
+
+            probe.between = () -> {
+                probe.between = () -> {};
+                throw new UnresolvedAddressException();
+            };
+            files.push("application.yml", "db: {host: db4, port: 5432}");
+            files.nextEvent();
+            assertThat(instance.resolve("${db.host}")).isEqualTo("db4");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import java.nio.channels.UnresolvedAddressException;
 import java.time.DateTimeException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -239,7 +240,7 @@ public final class ConfigUpdates {
                         || cause instanceof TypeMismatchException
                         || cause instanceof ConversionException
                         || cause instanceof DateTimeException
-                        || cause instanceof IllegalArgumentException
+                        || (cause instanceof IllegalArgumentException && !(cause instanceof UnresolvedAddressException))
                         // Spring drops the cause of this one.
                         || String.valueOf(cause.getMessage()).startsWith("Encountered invalid @Scheduled"));
     }
