@@ -57,6 +57,10 @@ final class ConfigImportLifecycle implements ApplicationListener<ApplicationEven
         return other != null && (other.equals(context) || other.equals(bootstrapContext));
     }
 
+    boolean discardIfIncomplete() {
+        return imported.discardIfIncomplete();
+    }
+
     void failed(ApplicationFailedEvent event) {
         if ((context == null && bootstrapContext == null) || isOwn(event.getApplicationContext())) {
             imported.close();

@@ -61,8 +61,9 @@ final class ConfigImportListener implements SmartApplicationListener {
             starting.set(start);
             processors = null;
             lifecycle = null;
-        } else if (event instanceof ApplicationEnvironmentPreparedEvent && running != null) {
+        } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared && running != null) {
             running.finished();
+            loadLateImports(prepared, running);
         } else if (event instanceof ApplicationContextInitializedEvent initialized && running != null) {
             ConfigImportLifecycle.attach(initialized.getApplicationContext(), running, added);
         } else if (event instanceof ApplicationFailedEvent failed && added != null) {
@@ -84,6 +85,17 @@ final class ConfigImportListener implements SmartApplicationListener {
             if (isEnabled(settings)) {
                 load(environment, settings, application, running);
             }
+        }
+    }
+
+    /** Loads the imports, possibly for the second time, if a post-processor after the hook has added one. */
+    private void loadLateImports(ApplicationEnvironmentPreparedEvent prepared, PostProcessors running) {
+        ConfigurableEnvironment environment = prepared.getEnvironment();
+        ConfigImportLifecycle early = lifecycle;
+        if (isEnabled(environment)
+                && ConfigImport.isRequested(environment)
+                && (early == null || early.discardIfIncomplete())) {
+            load(environment, environment, prepared.getSpringApplication(), running);
         }
     }
 

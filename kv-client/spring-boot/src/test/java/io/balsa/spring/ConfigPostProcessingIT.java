@@ -12,12 +12,14 @@ import io.balsa.spring.internal.config.PostProcessors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -193,6 +196,69 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aPostProcessorListedAsRunOnceSeesTheFilesAndIsNotRepeated() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicInteger runs = new AtomicInteger();
+        OwnPostProcessor.action = environment -> {
+            runs.incrementAndGet();
+            add(environment, "own", Map.of("tunnel", environment.getRequiredProperty("host")));
+        };
+        String own = OwnPostProcessor.class.getName();
+        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
+            int atStartup = runs.get();
+            files.push("application.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host} ${tunnel}")).isEqualTo("db2 db1");
+
+            runs.addAndGet(-atStartup);
+            files.start("balsa.config.enabled=false", "host=local").close();
+            assertThat(runs).as("as many runs as without an import").hasValue(atStartup);
+        }
+    }
+
+    @Test
+    void aValueWrittenIntoTheDefaultPropertiesChangesOnlyWithTheFiles() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            if (!environment.getPropertySources().contains("defaultProperties")) {
+                environment.getPropertySources().addLast(new MapPropertySource("defaultProperties", new HashMap<>()));
+            }
+            if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
+                defaults.getSource().put("id", UUID.randomUUID().toString());
+                defaults.getSource().put("url", "jdbc:" + environment.getProperty("host"));
+            }
+        };
+        try (Instance instance = files.start()) {
+            String id = instance.resolve("${id}");
+            for (String host : List.of("db2", "db3")) {
+                files.push("application.yml", "host: " + host);
+                files.nextEvent();
+                assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:" + host + " " + id);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPostProcessorMayAddAnImport(boolean hasEarlierImport) throws Exception {
+        files.push(Map.of("application.yml", "port: 1", "late/application.yml", "host: db1"));
+        OwnPostProcessor.action = environment -> {
+            add(environment, "own", Map.of("spring.config.import", "balsa:" + files.key("late")));
+            ConfigDataEnvironmentPostProcessor.applyTo(environment);
+        };
+        String earlier = hasEarlierImport ? "balsa:" + files.key("application.yml") : "";
+        try (Instance instance = files.start("spring.config.import=" + earlier)) {
+            assertThat(instance.resolve("${host}:${port:1}")).isEqualTo("db1:1");
+            for (int round = 2; round <= 3; round++) {
+                files.push(Map.of("application.yml", "port: " + round, "late/application.yml", "host: db" + round));
+                String expected = "db" + round + ":" + (hasEarlierImport ? round : "none");
+                eventually(() -> instance.resolve("${host}:${port:none}").equals(expected));
+            }
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
     void aPostProcessorMayTakeTheClientsSettingsFromTheBootstrapRegistry() throws Exception {
         assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
         files.push("application.yml", "host: db1");
@@ -214,6 +280,7 @@ class ConfigPostProcessingIT {
             };
             long revision = files.push("application.yml", "host: db2");
             eventually(() -> details(instance).contains("fails in"));
+            assertThat(details(instance)).contains("balsa.config.run-once");
             OwnPostProcessor.reset();
             assertThat(files.nextEvent().revision()).isEqualTo(revision);
             assertThat(instance.resolve("${host}")).isEqualTo("db2");

@@ -107,6 +107,22 @@ public final class ConfigImport implements AutoCloseable {
         processors = running;
     }
 
+    /**
+     * Closes these imports and removes their files, if the environment has gained another import since they were loaded.
+     *
+     * @return whether it has
+     */
+    public boolean discardIfIncomplete() {
+        if (RefreshLink.newSlots(environment).stream().allMatch(sources::has)) {
+            return false;
+        }
+        close();
+        PostProcessors.byName(environment).keySet().stream()
+                .filter(sources::isInstalled)
+                .forEach(environment.getPropertySources()::remove);
+        return true;
+    }
+
     private void startWatch(Duration wait) {
         try {
             watch.start(wait);

@@ -18,9 +18,12 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.DeferredLogs;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -48,6 +51,11 @@ public final class PostProcessors {
             return byName(this);
         }
     }
+
+    /** The property that lists the classes of the post-processors that trials skip. */
+    static final String RUN_ONCE = "balsa.config.run-once";
+
+    private static final String DEFAULTS = "defaultProperties";
 
     /** Saves trials for the names of sources that no post-processor adds. */
     private static final Pattern SPRINGS_SOURCES = Pattern.compile(
@@ -196,7 +204,13 @@ public final class PostProcessors {
     }
 
     Trial runAll(Iterable<PropertySource<?>> sources) {
-        return run(create(), sources);
+        MutablePropertySources copied = new MutablePropertySources();
+        sources.forEach(copied::addLast);
+        // Post-processors often write into this source's map, which the running application reads.
+        if (copied.get(DEFAULTS) instanceof MapPropertySource defaults) {
+            copied.replace(DEFAULTS, new MapPropertySource(DEFAULTS, new LinkedHashMap<>(defaults.getSource())));
+        }
+        return run(create(), copied);
     }
 
     private static List<Object> earlier(List<Object> all) {
@@ -240,11 +254,16 @@ public final class PostProcessors {
         Object registry = registry(isBoot4 ? "bootstrap." : "");
         Object factory = call(factories, null, "fromSpringFactories", application.getClassLoader());
         Object all = call(factories, factory, "getEnvironmentPostProcessors", new DeferredLogs(), registry);
+        Set<String> skipped = Objects.requireNonNull(Binder.get(environment)
+                .bind(RUN_ONCE, Bindable.setOf(String.class))
+                .orElse(Set.of()));
         return ((List<?>) Objects.requireNonNull(all))
                 .stream()
                         .<Object>map(Object.class::cast)
                         .dropWhile(processor -> !(processor instanceof ConfigDataEnvironmentPostProcessor))
                         .skip(1)
+                        .filter(processor ->
+                                !skipped.contains(processor.getClass().getName()))
                         .toList();
     }
 

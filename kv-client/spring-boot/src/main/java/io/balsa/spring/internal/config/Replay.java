@@ -122,8 +122,12 @@ final class Replay {
             // One that fails with any files cannot be repeated, so its first result stays.
             if (!processors.hasFailedWithoutFiles(processor)
                     || !control.get().failures.containsKey(processor)) {
+                String remedy = control.get().failures.containsKey(processor)
+                        ? ". It fails with the current files too. If it works only at startup, add it to "
+                                + PostProcessors.RUN_ONCE
+                        : "";
                 throw new UnusableConfigException.InPostProcessor("revision " + version.revision() + " fails in "
-                        + processor + ": " + new RedactedException(failure).getMessage());
+                        + processor + ": " + new RedactedException(failure).getMessage() + remedy);
             }
         });
     }
