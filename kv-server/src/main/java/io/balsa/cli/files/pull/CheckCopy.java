@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary copy of a version, for the check. If possible, it lies outside the pulled directory, where the service cannot find it.
@@ -35,48 +37,61 @@ final class CheckCopy implements AutoCloseable {
     /** Tries several places, because a container's root file system is often read-only. */
     static CheckCopy create(Path root, Map<String, ByteBuffer> contents) throws IOException {
         return create(
-                root,
-                contents,
-                Stream.of(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"), "/dev/shm")
-                        .filter(path -> path != null && !path.isEmpty())
-                        .toList());
+                root, contents, System.getenv("TMPDIR"), List.of(System.getProperty("java.io.tmpdir"), "/dev/shm"));
     }
 
-    /** Uses the first of these places that works, or the directory's state as a last resort. */
-    static CheckCopy create(Path root, Map<String, ByteBuffer> contents, List<String> places) throws IOException {
+    /**
+     * Uses the first place that works, or the directory's state as a last resort.
+     *
+     * @param chosen the user's choice, which selects the state if it lies in the directory: the check may see nothing else
+     */
+    static CheckCopy create(Path root, Map<String, ByteBuffer> contents, @Nullable String chosen, List<String> defaults)
+            throws IOException {
         Path state = root.resolve(FileNames.STATE);
+        List<String> places = Stream.concat(Stream.ofNullable(chosen), defaults.stream())
+                .filter(place -> !place.isEmpty())
+                .toList();
         for (String place : places) {
             try {
                 Path parent = Path.of(place).toRealPath();
                 if (!parent.startsWith(root)) {
-                    return createIn(parent, state, contents);
+                    return new CheckCopy(state, Files.createTempDirectory(parent, PREFIX)).fill(contents);
+                } else if (place.equals(chosen)) {
+                    break;
                 }
             } catch (IOException unusable) {
-                // It is missing, read-only or full.
+                // It is missing, read-only or full, or this user cannot give the copy the directory's group.
             }
         }
-        return createIn(state, state, contents);
+        Path files = state.resolve(PREFIX + UUID.randomUUID());
+        PrivateFiles.createDirectory(files); // Inherits the group, as the pulled files do.
+        return new CheckCopy(state, files).fill(contents);
     }
 
-    private static CheckCopy createIn(Path parent, Path state, Map<String, ByteBuffer> contents) throws IOException {
-        CheckCopy copy = new CheckCopy(state, Files.createTempDirectory(parent, PREFIX));
+    private CheckCopy fill(Map<String, ByteBuffer> contents) throws IOException {
         try {
-            Files.writeString(state.resolve(NOTE), copy.files.toString());
-            copy.shareWithGroup();
+            Files.writeString(state.resolve(NOTE), files.toString());
+            if (!files.startsWith(state)) {
+                shareWithGroup();
+            }
             for (Map.Entry<String, ByteBuffer> file : contents.entrySet()) {
-                Path path = copy.files.resolve(FileNames.toPath(file.getKey()));
+                Path path = files.resolve(FileNames.toPath(file.getKey()));
                 PrivateFiles.createDirectories(Objects.requireNonNull(path.getParent()));
                 PrivateFiles.create(path, file.getValue().duplicate());
             }
-            return copy;
+            return this;
         } catch (IOException failure) {
-            copy.close();
+            close();
             throw failure;
         }
     }
 
-    /** Gives the copy the group of the pulled files, if it can read them, because a check may run as the service's user. */
-    private void shareWithGroup() {
+    /**
+     * Gives the copy the group of the pulled files, if it can read them, because a check may run as the service's user.
+     *
+     * @throws IOException if this user is not a member of a group for which the directory was prepared
+     */
+    private void shareWithGroup() throws IOException {
         try {
             Object group = Files.getAttribute(state, "unix:gid");
             if (canEnterState(group)) {
@@ -84,7 +99,9 @@ final class CheckCopy implements AutoCloseable {
                 Files.setAttribute(files, "unix:mode", GROUP_MODE);
             }
         } catch (IOException notAMember) {
-            // The copy stays private.
+            if (((Integer) Files.getAttribute(state, "unix:mode") & PASSES_GROUP_ON) != 0) {
+                throw notAMember;
+            }
         }
     }
 

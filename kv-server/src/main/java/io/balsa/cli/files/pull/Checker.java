@@ -72,7 +72,7 @@ final class Checker {
         }
         String failed = "the check of revision " + wanted.revision() + " failed: " + failure;
         if (installed == null
-                || !(isReloadPending || isSuspect(installed, command))
+                || !(isReloadPending || installed.checkResult().orElse(null) == CheckResult.FAILED)
                 || run(installed.contents(), wanted.revision()) == null) {
             throw new PullException(ExitCodes.CONDITION_FAILED, failed + "; no file was changed; " + wanted.remedies());
         }
@@ -97,15 +97,6 @@ final class Checker {
         } catch (IOException failure) {
             report.accept("warning: cannot check the installed files: " + FileErrors.describe(failure));
         }
-    }
-
-    /** A version has no record if it was installed without a check, by an earlier release, or just before a kill. */
-    private boolean isSuspect(StoredVersion installed, String command) throws IOException {
-        return installed
-                .checkResult()
-                .map(result -> result == CheckResult.FAILED)
-                .orElseGet(() -> (!command.contains("BALSA_DIR") && namesDirectory(UTF_8.encode(command)))
-                        || installed.contents().values().stream().anyMatch(this::namesDirectory));
     }
 
     private void warnOfAbsolutePaths(FileSet wanted) {
@@ -139,8 +130,9 @@ final class Checker {
         try (CheckCopy copy = CheckCopy.create(directory.root(), contents)) {
             if (copy.files().startsWith(directory.root()) && !hasWarnedOfPlace) {
                 hasWarnedOfPlace = true;
-                report.accept("warning: no temporary directory is usable, so a program that walks "
-                        + directory.givenPath() + " can find the check's copy; set TMPDIR");
+                report.accept("warning: a program that walks " + directory.givenPath() + " can find the check's copy"
+                        + " there; to prevent that, set TMPDIR to another directory, and run pull as a member of this"
+                        + " one's group");
             }
             return hooks.check(copy.files(), revision);
         }

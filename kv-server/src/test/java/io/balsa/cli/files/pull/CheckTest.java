@@ -48,13 +48,14 @@ final class CheckTest extends SharedServer {
     }
 
     @Test
-    void fixReplacesAnUncheckedVersionThatNamesTheDirectory() {
-        server.put("p/a", "typo", "p/main", directory + "/a");
+    void failedCheckKeepsAnUncheckedVersionThatNamesTheDirectory() {
+        server.put("p/serial", "5", "p/main", directory + "/a");
         pull().exits(0);
-        server.put("p/a", "fixed");
-        pull("--check", "! grep -q typo $(cat $BALSA_DIR/main)")
-                .exits(0)
+        server.put("p/serial", "3");
+        pull("--check", "[ $(cat $BALSA_DIR/serial) -gt $(cat " + directory + "/serial) ]")
+                .exits(3)
                 .prints("'main' names " + directory + " by its absolute path");
+        assertThat(directory.resolve("serial")).hasContent("5");
     }
 
     @Test
@@ -124,14 +125,24 @@ final class CheckTest extends SharedServer {
         Path root = directory.toRealPath();
         Map<String, ByteBuffer> contents = Map.of("a", UTF_8.encode("next"));
         String missing = outside.resolve("missing").toString();
-        try (CheckCopy copy = CheckCopy.create(root, contents, List.of(missing, root.toString(), outside.toString()))) {
+        try (CheckCopy copy = CheckCopy.create(root, contents, missing, List.of(root.toString(), outside.toString()))) {
             assertThat(copy.files()).hasParent(outside);
         }
-        try (CheckCopy copy = CheckCopy.create(root, contents, List.of(missing))) {
+        try (CheckCopy copy = CheckCopy.create(root, contents, null, List.of(missing))) {
             assertThat(copy.files()).hasParent(root.resolve("..balsa"));
             assertThat(copy.files().resolve("a")).hasContent("next");
         }
         assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "good", "same", "same"));
+    }
+
+    @Test
+    void copyLiesInTheStateWithItsGroupIfTheChosenPlaceIsInTheDirectory() throws IOException {
+        Path root = directory.toRealPath();
+        Path state = Files.setAttribute(root.resolve("..balsa"), "unix:mode", 02750);
+        try (CheckCopy copy = CheckCopy.create(root, Map.of(), root.toString(), List.of(outside.toString()))) {
+            assertThat(copy.files()).hasParent(state);
+            assertThat(Files.getAttribute(copy.files(), "unix:gid")).isEqualTo(Files.getAttribute(state, "unix:gid"));
+        }
     }
 
     @Test
