@@ -65,6 +65,16 @@ final class GitTest extends SharedServer {
     }
 
     @Test
+    void directoryThatIsIgnoredAsAWholeIsPushedLikeAnyOther() throws IOException {
+        write(".gitignore", "build/\n");
+        write("build/config/a", "rendered");
+        Run run =
+                server.start("push", directory.resolve("build/config"), "--yes").exits(0);
+        assertThat(run.out()).contains("+ rendered");
+        assertThat(run.err()).isEmpty();
+    }
+
+    @Test
     void nestedRepositoryHasItsOwnRules() throws Exception {
         write("config/nested/.gitignore", "key\n");
         write("config/nested/key", "secret");
