@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,25 @@ public final class PrefixGuard {
     private static final int PAGE_SIZE = 1_000;
 
     private final String prefix;
+    private final Predicate<KeyValue> isForeign;
     private final Map<Key, Long> revisions = new HashMap<>();
+    private boolean hasForeignKeys;
 
-    /** Creates a guard that expects the prefix to have exactly these entries. */
-    public PrefixGuard(String prefix, Collection<KeyValue> entries) {
+    /**
+     * Creates a guard that expects the prefix to have exactly these entries.
+     *
+     * @param isForeign selects the entries that other clients may add, change and delete
+     */
+    public PrefixGuard(String prefix, Collection<KeyValue> entries, Predicate<KeyValue> isForeign) {
         this.prefix = prefix;
-        entries.forEach(entry -> revisions.put(entry.key(), entry.modRevision()));
+        this.isForeign = isForeign;
+        for (KeyValue entry : entries) {
+            if (isForeign.test(entry)) {
+                hasForeignKeys = true;
+            } else {
+                revisions.put(entry.key(), entry.modRevision());
+            }
+        }
     }
 
     /** Also expects these writes. */
@@ -53,7 +67,9 @@ public final class PrefixGuard {
         while (listing.hasNext()) {
             KeyValue entry = listing.next();
             Long expected = missing.remove(entry.key());
-            if (expected == null || expected != entry.modRevision()) {
+            if (expected == null && isForeign.test(entry)) {
+                hasForeignKeys = true;
+            } else if (expected == null || expected != entry.modRevision()) {
                 return entry.key();
             }
         }
@@ -62,10 +78,10 @@ public final class PrefixGuard {
 
     /**
      * Returns the conditions for a transaction that directly follows {@link #changedKey}. One condition detects any put, but a
-     * deletion needs one for each key, so they cover as many keys as fit.
+     * deletion needs one for each key, so they cover as many keys as fit. With foreign keys, they cover only the writes.
      */
     Stream<TxnCondition> conditions(List<Write> writes) {
-        if (revisions.size() > EXAMINED_KEYS_MAX) {
+        if (hasForeignKeys || revisions.size() > EXAMINED_KEYS_MAX) {
             return writes.stream().map(Write::condition);
         }
         long newest = revisions.values().stream().max(Long::compare).orElse(0L);

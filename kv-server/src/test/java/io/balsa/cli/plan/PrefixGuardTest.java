@@ -16,7 +16,7 @@ final class PrefixGuardTest extends SharedServer {
     private static boolean holdsAfter(Runnable change) {
         server.put("p/a", "1", "p/b", "1");
         PrefixGuard guard =
-                new PrefixGuard("p/", server.client.list(ListQuery.prefix("p/")).toList());
+                new PrefixGuard("p/", server.client.list(ListQuery.prefix("p/")).toList(), entry -> false);
         change.run();
         return server.client
                 .commit(Txn.when(guard.conditions(List.of()).toArray(TxnCondition[]::new))

@@ -12,6 +12,7 @@ import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class PushChanges {
     private final boolean prune;
     private final Markers markers;
     private final List<Decision> decisions = new ArrayList<>();
+    private final Set<Key> fileKeys = new HashSet<>();
 
     PushChanges(FilePrefix prefix, Exclusions exclusions, boolean prune, Markers markers) {
         this.prefix = prefix;
@@ -38,6 +40,7 @@ final class PushChanges {
 
     /** Compares two listings in key order. Throws unless the result of the push could be pulled. */
     void compare(List<KeyValue> stored, Collection<KeyValue> files) throws IOException {
+        files.forEach(file -> fileKeys.add(file.key()));
         List<KeyValue> result = new ArrayList<>(files);
         Differences differences = new Differences(stored.iterator(), files.iterator());
         for (Difference next = differences.next(); next != null; next = differences.next()) {
@@ -56,8 +59,7 @@ final class PushChanges {
     }
 
     private @Nullable String reasonToKeep(KeyValue extra) throws IOException {
-        String key = extra.key().text();
-        if (key != null && exclusions.match(key.substring(prefix.text().length()))) {
+        if (isExcluded(extra)) {
             return EXCLUDED;
         }
         if (extra.lease() != 0) {
@@ -72,6 +74,18 @@ final class PushChanges {
                     + " command, repeat it, roll back, or use --prune");
         }
         return "no file; --prune deletes it";
+    }
+
+    private boolean isExcluded(KeyValue entry) {
+        String key = entry.key().text();
+        return key != null && exclusions.match(key.substring(prefix.text().length()));
+    }
+
+    /** Returns whether a push leaves an entry to other clients, even with {@code --prune}. */
+    boolean isForeign(KeyValue entry) {
+        return !fileKeys.contains(entry.key())
+                && !Markers.isMarker(entry.key())
+                && (entry.lease() != 0 || isExcluded(entry));
     }
 
     /** Prints the changes, but not the values of excluded and {@code hidden} keys. */

@@ -71,7 +71,7 @@ public final class PushCommand extends ClientCommand {
     @Option(
             names = "--prune",
             description = "Delete the keys under PREFIX/ that have no file, unless they are excluded or have a lease."
-                    + " Any concurrent change under PREFIX/ then fails the push.")
+                    + " A concurrent change to any other key under PREFIX/ then fails the push.")
     private boolean prune;
 
     @Option(
@@ -135,10 +135,14 @@ public final class PushCommand extends ClientCommand {
         changes.addTo(plan);
         writer.useMarkersIfNeeded(markers);
         if (prune) {
-            writer.useGuard(new PrefixGuard(target.text(), stored));
+            writer.useGuard(new PrefixGuard(target.text(), stored, changes::isForeign));
         }
         if (markers.exist()) {
             warn.accept("an earlier push or rollback is incomplete, and this push takes its place");
+        }
+        if (plan.transactions() > 1) {
+            warn.accept("this push is not atomic, because one transaction holds " + ATOMIC_LIMIT
+                    + "; only 'balsa pull' and Spring applications wait for the last one");
         }
     }
 

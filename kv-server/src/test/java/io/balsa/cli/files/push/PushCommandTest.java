@@ -150,6 +150,26 @@ final class PushCommandTest extends SharedServer {
     }
 
     @Test
+    void pruneToleratesChangesToLeasedAndExcludedKeys() throws IOException {
+        CallOption lease = CallOption.ttl(Duration.ofHours(1));
+        server.client.put("p/status/old", "1", lease);
+        write("a", "1");
+        Runnable others = () -> {
+            server.client.delete("p/status/old");
+            server.client.put("p/status/new", "2", lease);
+            server.put("p/local", "2");
+        };
+        server.confirmAfter(others, "push", directory, "--prune", "--exclude", "local")
+                .exits(0);
+        assertThat(stored()).containsExactly("p/a=1", "p/local=2", "p/status/new=2");
+
+        write("b", "1");
+        server.confirmAfter(() -> server.client.put("p/b", "2", lease), "push", directory, "--prune")
+                .exits(3)
+                .prints("changed 'p/b'");
+    }
+
+    @Test
     void excludedFilesAreNeitherWrittenNorPrunedNorPrinted() throws IOException {
         server.put("p/local/a", "secret", "p/b.md", "secret", "p/old", "1");
         write("a", "1");
