@@ -19,6 +19,9 @@ public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
 
     private static final int TLS_BYTES = 14 << 10;
 
+    /** What gRPC adds. A plain connection to the etcd port with a watch was measured at 12.3 KiB. */
+    private static final int ETCD_BYTES = 7 << 10;
+
     /** Returns the default limit of a standalone server. */
     public int defaultLimit(ServerConfig config) {
         long allowed = Math.min(memoryBytes / 2 / bytesPerConnection(config), byOpenFiles);
@@ -52,6 +55,7 @@ public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
     }
 
     private static int bytesPerConnection(ServerConfig config) {
-        return config.tls().http() == null ? PLAIN_BYTES : TLS_BYTES;
+        return (config.tls().http() == null ? PLAIN_BYTES : TLS_BYTES)
+                + (config.addresses().etcdAddress() == null ? 0 : ETCD_BYTES);
     }
 }

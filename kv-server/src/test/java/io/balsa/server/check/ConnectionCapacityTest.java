@@ -53,6 +53,15 @@ final class ConnectionCapacityTest {
     }
 
     @Test
+    void theEtcdPortLowersTheDefault() throws IOException {
+        ServerConfig config = config(false, "--etcd-port=0");
+        assertThat(new ConnectionCapacity(250 << 20, 64_536).defaultLimit(config))
+                .isEqualTo(12_000);
+        assertThat(new ConnectionCapacity(500 << 20, 64_536).defaultLimit(config))
+                .isEqualTo(19_692);
+    }
+
+    @Test
     void aServerDoesNotStartWithALimitThatItCannotHold() throws IOException {
         try (LocalNode node = new LocalNode(directory, "n1")) {
             node.limitMemory(256 << 20);
