@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
@@ -241,7 +242,7 @@ public final class PostProcessors {
                 ReflectionUtils.makeAccessible(method);
                 ReflectionUtils.invokeMethod(method, processor, trial, substitute);
             } catch (RuntimeException failure) {
-                trial.failures.put(processor.getClass().getName(), failure);
+                trial.failures.put(className(processor), failure);
             }
         }
         return trial;
@@ -262,9 +263,18 @@ public final class PostProcessors {
                         .<Object>map(Object.class::cast)
                         .dropWhile(processor -> !(processor instanceof ConfigDataEnvironmentPostProcessor))
                         .skip(1)
-                        .filter(processor ->
-                                !skipped.contains(processor.getClass().getName()))
+                        .filter(processor -> !skipped.contains(className(processor)))
                         .toList();
+    }
+
+    /** Spring Boot 4.0 wraps a post-processor that implements the interface of Boot 3. */
+    private static String className(Object processor) {
+        String name = processor.getClass().getName();
+        return name.endsWith("EnvironmentPostProcessorsFactory$Adapter")
+                ? Objects.requireNonNull(new DirectFieldAccessor(processor).getPropertyValue("postProcessor"))
+                        .getClass()
+                        .getName()
+                : name;
     }
 
     /** Returns a bootstrap registry that shows the application's objects, but keeps new ones to itself. */
