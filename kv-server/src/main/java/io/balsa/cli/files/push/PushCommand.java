@@ -22,6 +22,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -125,12 +126,7 @@ public final class PushCommand extends ClientCommand {
         changes.compare(stored, source.files());
         Set<Key> ignored = source.ignoredByGit(warn);
         changes.print(review.printer(line().getOut(), json()), ignored);
-        for (KeyValue file : source.files()) {
-            if (ignored.contains(file.key())) {
-                warn.accept("Git ignores the file for '"
-                        + Values.escaped(file.key().toString()) + "'; use --tracked or --exclude to leave it out");
-            }
-        }
+        warnOfIgnoredFiles(source.files(), ignored, warn);
         skipped = changes.skipped();
         changes.addTo(plan);
         writer.useMarkersIfNeeded(markers);
@@ -143,6 +139,19 @@ public final class PushCommand extends ClientCommand {
         if (plan.transactions() > 1) {
             warn.accept("this push is not atomic, because one transaction holds " + ATOMIC_LIMIT
                     + "; only 'balsa pull' and Spring applications wait for the last one");
+        }
+    }
+
+    private static void warnOfIgnoredFiles(Collection<KeyValue> files, Set<Key> ignored, Consumer<String> warn) {
+        List<Key> keys =
+                files.stream().map(KeyValue::key).filter(ignored::contains).toList();
+        if (keys.size() == files.size()) { // The user has named an ignored directory, such as a build's output.
+            warn.accept("Git ignores all of these files, so their contents are not shown");
+            return;
+        }
+        for (Key key : keys) {
+            warn.accept("Git ignores the file for '" + Values.escaped(key.toString())
+                    + "'; use --tracked or --exclude to leave it out");
         }
     }
 

@@ -97,10 +97,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
         return files.values();
     }
 
-    /**
-     * Returns the keys of the files that Git ignores, whether or not they were read. If it ignores every file that was read, as in
-     * a build's output, the user has chosen those deliberately, and they are omitted.
-     */
+    /** Returns the keys of the files that Git ignores, whether or not they were read. */
     Set<Key> ignoredByGit(Consumer<String> warn) {
         Set<String> ignored = new HashSet<>();
         for (Path repository : repositories) {
@@ -119,9 +116,6 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
                 keys.add(prefix.key(name));
             }
         });
-        if (keys.containsAll(files.keySet())) {
-            keys.removeAll(files.keySet());
-        }
         return keys;
     }
 

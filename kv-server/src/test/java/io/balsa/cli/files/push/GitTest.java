@@ -65,13 +65,14 @@ final class GitTest extends SharedServer {
     }
 
     @Test
-    void directoryThatIsIgnoredAsAWholeIsPushedLikeAnyOther() throws IOException {
+    void directoryThatIsIgnoredAsAWholeGetsOneWarning() throws IOException {
         write(".gitignore", "build/\n");
-        write("build/config/a", "rendered");
+        write("build/config/a", "secret");
+        write("build/config/b", "secret");
         Run run =
                 server.start("push", directory.resolve("build/config"), "--yes").exits(0);
-        assertThat(run.out()).contains("+ rendered");
-        assertThat(run.err()).isEmpty();
+        assertThat(run.out()).contains("create p/a", "create p/b").doesNotContain("secret");
+        assertThat(run.err().lines()).singleElement().asString().contains("Git ignores all");
     }
 
     @Test
