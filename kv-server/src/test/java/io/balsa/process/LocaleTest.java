@@ -73,7 +73,7 @@ final class LocaleTest {
             assertThat(run.exit()).as(run.output()).isZero();
             assertThat(run.output())
                     .contains("create год/год/a имя\n", "up to date")
-                    .endsWith(")\n2\n3\nlock\n");
+                    .endsWith(")\n3\nlock\n");
             assertThat(shell("touch $name/$latin; " + push).output()).contains("is not valid UTF-8");
         }
     }
