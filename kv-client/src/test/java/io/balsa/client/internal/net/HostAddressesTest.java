@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 final class HostAddressesTest {
     @Test
     void cachedResultIsRejectedWhileALookupPastTheCacheContradictsIt() throws Exception {
-        List<InetAddress> old = List.of(InetAddress.getByName("127.0.0.1"));
-        List<InetAddress> moved = List.of(InetAddress.getByName("127.0.0.2"));
+        List<InetAddress> old = List.of(InetAddress.getAllByName("127.0.0.1"));
+        List<InetAddress> moved = List.of(InetAddress.getAllByName("127.0.0.2"));
         HostAddresses addresses = new HostAddresses();
         assertThat(addresses.acceptLookup(old, false)).isTrue();
         assertThat(addresses.acceptLookup(moved, true)).isTrue();
