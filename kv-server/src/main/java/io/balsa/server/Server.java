@@ -353,7 +353,7 @@ public final class Server implements AutoCloseable {
      */
     public static Server start(ServerConfig config, Host host, int quarantineCount)
             throws IOException, InterruptedException {
-        StartupCheck.beforeStart(config, host.connectionCapacity());
+        StartupCheck.beforeStart(config, host.connectionCapacity(), host.connectionsMax(config));
         CloseStack closeStack = new CloseStack(config.id());
         try {
             Server server = new Server(config, host, quarantineCount, closeStack);

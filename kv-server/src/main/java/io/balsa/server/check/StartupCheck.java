@@ -50,7 +50,13 @@ public final class StartupCheck {
         this.config = config;
     }
 
+    /** Runs the checks outside the server, where only the highest default of its connection limit is known. */
     public static StartupReport run(ServerConfig config) {
+        int configured = config.connectionsMax();
+        return run(config, configured == ClientLimits.DERIVED ? ConnectionCapacity.DEFAULT_MAX : configured);
+    }
+
+    private static StartupReport run(ServerConfig config, int connectionsMax) {
         StartupCheck check = new StartupCheck(config);
         check.dataDirectory();
         new AddressCheck(config, check.report).run();
@@ -58,13 +64,14 @@ public final class StartupCheck {
         check.tls(config.tls().raft());
         check.operatorToken();
         check.auditLog();
-        check.limits();
+        check.limits(connectionsMax);
         return check.report;
     }
 
     /** Runs the checks and logs notes and warnings. Throws an IOException that lists the errors, if any. */
-    public static void beforeStart(ServerConfig config, ConnectionCapacity capacity) throws IOException {
-        StartupReport report = run(config);
+    public static void beforeStart(ServerConfig config, ConnectionCapacity capacity, int connectionsMax)
+            throws IOException {
+        StartupReport report = run(config, connectionsMax);
         capacity.check(config, report);
         log(report);
         List<Item> errors = report.of(Severity.ERROR);
@@ -243,7 +250,7 @@ public final class StartupCheck {
      * Warns of configured limits that have no effect because another limit is lower. Limits at their default value are
      * skipped.
      */
-    private void limits() {
+    private void limits(int connectionsMax) {
         Compaction.Limits compaction = config.compaction();
         Store.MapBytes maps = config.store().mapBytes();
         long quotaBytes = config.store().space().quotaBytes();
@@ -261,9 +268,6 @@ public final class StartupCheck {
                     "at most " + tailMax + " entries are kept, half of --compact-entries",
                     "Raise --compact-entries.");
         }
-        int connectionsMax = config.connectionsMax() == ClientLimits.DERIVED
-                ? ConnectionCapacity.DEFAULT_MAX
-                : config.connectionsMax();
         if (config.perClient().connectionsMax() > connectionsMax) {
             report.ignored(
                     "--client-connections",

@@ -3,14 +3,19 @@ package io.balsa.server.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 final class ConnectionCapacityTest {
     @TempDir
@@ -59,6 +64,23 @@ final class ConnectionCapacityTest {
                 .isEqualTo(12_000);
         assertThat(new ConnectionCapacity(500 << 20, 64_536).defaultLimit(config))
                 .isEqualTo(19_692);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12000, 0", "12001, 1"})
+    void aServerWarnsOfAClientLimitAboveItsOwnDefault(int limit, int warnings) throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.Server");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        try (LocalNode node = new LocalNode(directory, "n1")) {
+            node.start("--client-connections=" + limit);
+        } finally {
+            logger.detachAppender(logged);
+        }
+        assertThat(List.copyOf(logged.list))
+                .filteredOn(event -> event.getFormattedMessage().contains("at most 12000 connections in total"))
+                .hasSize(warnings);
     }
 
     @Test
