@@ -66,8 +66,9 @@ final class ConfigImportListener implements SmartApplicationListener {
             loadLateImports(prepared, running);
         } else if (event instanceof ApplicationContextInitializedEvent initialized && running != null) {
             ConfigImportLifecycle.attach(initialized.getApplicationContext(), running, added);
-        } else if (event instanceof ApplicationFailedEvent failed && added != null) {
+        } else if (event instanceof ApplicationFailedEvent failed && added != null && running != null) {
             added.failed(failed); // Spring Boot does not report an early failure to a listener that was just added.
+            running.explain(failed.getException());
         }
     }
 

@@ -37,6 +37,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.Assert;
 
 /** What post-processors, decryption and refreshes do to an import, where files on disk offer no comparison. */
 @BalsaCluster(nodes = 1)
@@ -236,6 +237,46 @@ class ConfigPostProcessingIT {
                 assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:" + host + " " + id);
             }
         }
+    }
+
+    @Test
+    void theDefaultPropertiesEndUpAsWithoutAnImport() {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isDone = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> {
+            if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
+                Map<String, Object> values = defaults.getSource();
+                values.merge("tags", "own", (old, added) -> old + "," + added);
+                values.putIfAbsent("url", "jdbc:" + environment.getProperty("host"));
+                if (!environment.containsProperty("host")) {
+                    values.put("offline", "true");
+                }
+                if (!isDone.getAndSet(true)) {
+                    values.put("region", "north");
+                }
+            }
+        };
+        String all = "${tags} ${url} ${offline:false} ${region}";
+        try (Instance local = files.start("tags=a", "host=db1", "balsa.config.enabled=false")) {
+            isDone.set(false);
+            try (Instance imported = files.start("tags=a")) {
+                assertThat(imported.resolve(all)).endsWith("own jdbc:db1 false north").isEqualTo(local.resolve(all));
+            }
+        }
+    }
+
+    @Test
+    void aStartupFailureNamesRunOnceOnlyIfARepetitionCausedIt() {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isOpen = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> Assert.state(!isOpen.getAndSet(true), "the port is in use");
+        assertThatThrownBy(files::start)
+                .hasMessage("the port is in use")
+                .hasStackTraceContaining("fails when it runs again")
+                .hasStackTraceContaining("balsa.config.run-once");
+
+        OwnPostProcessor.action = environment -> Assert.state(!environment.containsProperty("host"), "unknown host");
+        assertThatThrownBy(files::start).hasMessage("unknown host").hasNoSuppressedExceptions();
     }
 
     @ParameterizedTest

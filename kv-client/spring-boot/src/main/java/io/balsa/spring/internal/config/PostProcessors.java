@@ -67,6 +67,7 @@ public final class PostProcessors {
     private final @Nullable ApplicationStartingEvent starting;
     private final Set<String> added = ConcurrentHashMap.newKeySet();
     private volatile Set<String> inputs;
+    private volatile Map<String, PropertySource<?>> unprocessed = Map.of();
     private volatile Map<String, PropertySource<?>> previewed = Map.of();
     private volatile Set<String> failedWithoutFiles = Set.of();
 
@@ -114,10 +115,32 @@ public final class PostProcessors {
      * @return a trial environment
      */
     public ConfigurableEnvironment preview() {
-        Trial trial = run(later(create()), byName(environment).values());
+        unprocessed = isolate(byName(environment));
+        Trial trial = runWithoutFiles();
         previewed = trial.sources();
         failedWithoutFiles = Set.copyOf(trial.failures.keySet());
         return trial;
+    }
+
+    private Trial runWithoutFiles() {
+        return run(later(create()), isolate(unprocessed).values());
+    }
+
+    /**
+     * Adds the remedy to a failure of the startup, if a post-processor worked in the preview but does not any more.
+     *
+     * @param failure what has stopped the application
+     */
+    public void explain(Throwable failure) {
+        if (previewed.isEmpty()) {
+            return;
+        }
+        for (String name : runWithoutFiles().failures.keySet()) {
+            if (!failedWithoutFiles.contains(name)) {
+                failure.addSuppressed(new IllegalStateException(name
+                        + " fails when it runs again, as it does with a 'balsa:' import. Add it to " + RUN_ONCE));
+            }
+        }
     }
 
     /**
@@ -149,7 +172,9 @@ public final class PostProcessors {
         others.keySet().retainAll(withoutFiles);
         return !SPRINGS_SOURCES.matcher(name).matches()
                 && others.remove(name) != null
-                && run(earlier(create()), others.values()).getPropertySources().contains(name);
+                && run(earlier(create()), isolate(others).values())
+                        .getPropertySources()
+                        .contains(name);
     }
 
     /** Puts some sources of a trial into the real environment, in the same order. */
@@ -170,21 +195,54 @@ public final class PostProcessors {
     /** Records that the post-processors have run on the real environment. */
     public void finished() {
         MutablePropertySources sources = environment.getPropertySources();
-        if (!previewed.keySet().stream().allMatch(sources::contains)) {
+        if (!previewed.keySet().stream().allMatch(sources::contains)
+                || !defaultsMissingIn(byName(environment)).isEmpty()) {
             restoreSingleRuns(sources);
         }
+        unprocessed = Map.of();
         previewed = Map.of();
         byName(environment).keySet().stream()
                 .filter(name -> !inputs.contains(name))
                 .forEach(added::add);
     }
 
-    /** Adds the sources of post-processors that act only once in a JVM, and have done so in the preview. */
+    /** Adds the results of post-processors that act only once in a JVM, and have done so in the preview. */
     private void restoreSingleRuns(MutablePropertySources sources) {
-        Map<String, PropertySource<?>> local = new LinkedHashMap<>(previewed);
-        local.keySet().retainAll(inputs);
-        Set<String> repeatable = run(later(create()), local.values()).sources().keySet();
-        copy(previewed.values(), name -> !sources.contains(name) && !repeatable.contains(name));
+        Map<String, PropertySource<?>> repeated = runWithoutFiles().sources();
+        copy(previewed.values(), name -> !sources.contains(name) && !repeated.containsKey(name));
+        Map<String, Object> missing = defaultsMissingIn(byName(environment));
+        missing.keySet().retainAll(defaultsMissingIn(repeated).keySet());
+        if (!missing.isEmpty()) {
+            Map<String, Object> merged = defaults(byName(environment));
+            merged.putAll(missing);
+            sources.addLast(new MapPropertySource(DEFAULTS, merged));
+        }
+    }
+
+    /** Returns the default properties that the preview has written, and another run has not. */
+    private Map<String, Object> defaultsMissingIn(Map<String, PropertySource<?>> other) {
+        Map<String, Object> before = defaults(unprocessed);
+        Map<String, Object> after = defaults(other);
+        Map<String, Object> written = defaults(previewed);
+        written.entrySet().removeIf(entry -> Objects.equals(entry.getValue(), before.get(entry.getKey())));
+        written.keySet().removeIf(name -> !Objects.equals(after.get(name), before.get(name)));
+        return written;
+    }
+
+    private static Map<String, Object> defaults(Map<String, PropertySource<?>> sources) {
+        return new LinkedHashMap<>(
+                sources.get(DEFAULTS) instanceof MapPropertySource defaults ? defaults.getSource() : Map.of());
+    }
+
+    /** Returns the sources with a copy of the default properties, into whose map post-processors often write. */
+    private static Map<String, PropertySource<?>> isolate(Map<String, PropertySource<?>> sources) {
+        Map<String, PropertySource<?>> isolated = new LinkedHashMap<>(sources);
+        // A subclass of the application's own may do more than read its map, such as decrypt.
+        if (sources.get(DEFAULTS) instanceof MapPropertySource source
+                && source.getClass().getName().startsWith("org.springframework.")) {
+            isolated.put(DEFAULTS, new MapPropertySource(DEFAULTS, defaults(sources)));
+        }
+        return isolated;
     }
 
     /** Takes over the records of a bootstrap context, whose sources this environment has received. */
@@ -204,14 +262,8 @@ public final class PostProcessors {
         return failedWithoutFiles.contains(className);
     }
 
-    Trial runAll(Iterable<PropertySource<?>> sources) {
-        MutablePropertySources copied = new MutablePropertySources();
-        sources.forEach(copied::addLast);
-        // Post-processors often write into this source's map, which the running application reads.
-        if (copied.get(DEFAULTS) instanceof MapPropertySource defaults) {
-            copied.replace(DEFAULTS, new MapPropertySource(DEFAULTS, new LinkedHashMap<>(defaults.getSource())));
-        }
-        return run(create(), copied);
+    Trial runAll(Map<String, PropertySource<?>> sources) {
+        return run(create(), isolate(sources).values());
     }
 
     private static List<Object> earlier(List<Object> all) {

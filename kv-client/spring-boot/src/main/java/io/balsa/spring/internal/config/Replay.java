@@ -89,7 +89,7 @@ final class Replay {
     }
 
     private Trial process(Map<String, PropertySource<?>> input) {
-        Trial trial = processors.runAll(input.values());
+        Trial trial = processors.runAll(input);
         try {
             if (Libraries.HAS_CLOUD) {
                 CloudRefresh.decryptLikeBootstrap(context, trial);
