@@ -125,6 +125,9 @@ public final class PushCommand extends ClientCommand {
         PushChanges changes = new PushChanges(target, exclusions, prune, markers);
         changes.compare(stored, source.files());
         Set<Key> ignored = source.ignoredByGit(warn);
+        if (source.files().stream().map(KeyValue::key).allMatch(ignored::contains)) {
+            stored.forEach(entry -> ignored.add(entry.key())); // Git no longer lists a deleted file.
+        }
         changes.print(review.printer(line().getOut(), json()), ignored);
         warnOfIgnoredFiles(source.files(), ignored, warn);
         skipped = changes.skipped();

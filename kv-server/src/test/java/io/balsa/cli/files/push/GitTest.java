@@ -69,9 +69,10 @@ final class GitTest extends SharedServer {
         write(".gitignore", "build/\n");
         write("build/config/a", "secret");
         write("build/config/b", "secret");
-        Run run =
-                server.start("push", directory.resolve("build/config"), "--yes").exits(0);
-        assertThat(run.out()).contains("create p/a", "create p/b").doesNotContain("secret");
+        server.put("p/old", "secret");
+        Run run = server.start("push", directory.resolve("build/config"), "--prune", "--yes")
+                .exits(0);
+        assertThat(run.out()).contains("create p/a", "create p/b", "delete p/old").doesNotContain("secret");
         assertThat(run.err().lines()).singleElement().asString().contains("Git ignores all");
     }
 
