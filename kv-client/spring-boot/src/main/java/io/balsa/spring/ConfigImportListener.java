@@ -94,8 +94,7 @@ final class ConfigImportListener implements SmartApplicationListener {
         ConfigurableEnvironment environment = prepared.getEnvironment();
         ConfigImportLifecycle early = lifecycle;
         if (isEnabled(environment)
-                && ConfigImport.isRequested(environment)
-                && (early == null || early.discardIfIncomplete())) {
+                && (early == null ? ConfigImport.isRequested(environment) : early.discardIfIncomplete())) {
             load(environment, environment, prepared.getSpringApplication(), running);
         }
     }

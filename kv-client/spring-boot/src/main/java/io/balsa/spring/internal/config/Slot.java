@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
@@ -41,10 +40,10 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
         }
     }
 
-    /** Returns the slots of an environment, highest precedence first. */
-    static List<Slot> in(ConfigurableEnvironment environment) {
+    /** Returns the slots among some sources, in their order. */
+    static List<Slot> in(Iterable<PropertySource<?>> sources) {
         List<Slot> slots = new ArrayList<>();
-        for (PropertySource<?> source : environment.getPropertySources()) {
+        for (PropertySource<?> source : sources) {
             if (source.getName().startsWith(SCHEME) && source.getProperty(PROPERTY) instanceof Slot slot) {
                 slots.add(slot);
             } else if (source.getName().startsWith(SCHEME) && source.getName().endsWith(POSITION)) {
