@@ -32,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -254,20 +256,58 @@ class ConfigPostProcessingIT {
                 if (!isDone.getAndSet(true)) {
                     values.put("region", "north");
                 }
+                values.put("api", "https://" + environment.getProperty("region"));
             }
         };
-        String all = "${tags} ${url} ${offline:false} ${region}";
+        String all = "${tags} ${url} ${offline:false} ${api}";
         try (Instance local = files.start("tags=a", "host=db1", "balsa.config.enabled=false")) {
             isDone.set(false);
             try (Instance imported = files.start("tags=a")) {
-                assertThat(imported.resolve(all)).endsWith("own jdbc:db1 false north").isEqualTo(local.resolve(all));
+                assertThat(imported.resolve(all))
+                        .endsWith("own jdbc:db1 false https://north")
+                        .isEqualTo(local.resolve(all));
             }
         }
     }
 
     @Test
-    void aStartupFailureNamesRunOnceOnlyIfARepetitionCausedIt() {
+    void aPostProcessorWithTheHooksOrderAppendsToTheDefaultPropertiesOnce() {
         files.push("application.yml", "host: db1");
+        OwnPostProcessor.order = ConfigDataEnvironmentPostProcessor.ORDER + 1;
+        OwnPostProcessor.action = environment -> {
+            if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
+                defaults.getSource().merge("tags", "own", (old, added) -> old + "," + added);
+                defaults.getSource().put("url", "jdbc:" + environment.getProperty("host"));
+            }
+        };
+        try (Instance local = files.start("tags=a", "host=db1", "balsa.config.enabled=false");
+                Instance imported = files.start("tags=a")) {
+            assertThat(imported.resolve("${tags} ${url}")).isEqualTo(local.resolve("${tags} jdbc:db1"));
+        }
+    }
+
+    @Test
+    void theClientReadsDefaultPropertiesThatWereLoadedFromYaml() {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.order = ConfigDataEnvironmentPostProcessor.ORDER - 1;
+        OwnPostProcessor.action = environment -> {
+            if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
+                Map<String, Object> values = new HashMap<>(defaults.getSource());
+                values.put("balsa.follow-replacement", OriginTrackedValue.of(true));
+                MapPropertySource loaded = new OriginTrackedMapPropertySource(defaults.getName(), values);
+                environment.getPropertySources().addLast(loaded);
+            }
+        };
+        try (Instance instance = files.start()) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ConfigDataEnvironmentPostProcessor.ORDER + 1, 0})
+    void aStartupFailureNamesRunOnceOnlyIfARepetitionCausedIt(int order) {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.order = order;
         AtomicBoolean isOpen = new AtomicBoolean();
         OwnPostProcessor.action = environment -> Assert.state(!isOpen.getAndSet(true), "the port is in use");
         assertThatThrownBy(files::start)

@@ -53,6 +53,22 @@ public final class PostProcessors {
         }
     }
 
+    /** A copy of a source's map. The original reads the unchanged values, because it may decrypt or unwrap them. */
+    private static final class Copy extends MapPropertySource {
+        private final MapPropertySource original;
+
+        Copy(MapPropertySource copied) {
+            super(copied.getName(), new LinkedHashMap<>(copied.getSource()));
+            original = copied instanceof Copy copy ? copy.original : copied;
+        }
+
+        @Override
+        public @Nullable Object getProperty(String name) {
+            Object value = super.getProperty(name);
+            return Objects.equals(value, original.getSource().get(name)) ? original.getProperty(name) : value;
+        }
+    }
+
     /** The property that lists the classes of the post-processors that trials skip. */
     static final String RUN_ONCE = "balsa.config.run-once";
 
@@ -119,6 +135,11 @@ public final class PostProcessors {
         Trial trial = runWithoutFiles();
         previewed = trial.sources();
         failedWithoutFiles = Set.copyOf(trial.failures.keySet());
+        if (!defaults(previewed).equals(defaults(unprocessed))) {
+            // Later post-processors may need the values of one that acts only once in a JVM.
+            addDefaults(defaultsMissingIn(runWithoutFiles().sources()));
+            unprocessed = isolate(byName(environment));
+        }
         return trial;
     }
 
@@ -135,7 +156,7 @@ public final class PostProcessors {
         if (previewed.isEmpty()) {
             return;
         }
-        for (String name : runWithoutFiles().failures.keySet()) {
+        for (String name : runAll(unprocessed).failures.keySet()) {
             if (!failedWithoutFiles.contains(name)) {
                 failure.addSuppressed(new IllegalStateException(name
                         + " fails when it runs again, as it does with a 'balsa:' import. Add it to " + RUN_ONCE));
@@ -159,11 +180,19 @@ public final class PostProcessors {
                 .toList();
         premature.forEach(sources::remove);
         inputs = byName(environment).keySet();
-        Trial trial = run(earlier(create()), byName(environment).values());
+        Map<String, PropertySource<?>> local = byName(environment);
+        local.keySet().retainAll(withoutFiles);
+        Map<String, Object> control = local.containsKey(DEFAULTS)
+                ? defaults(run(earlier(create()), isolate(local).values()).sources())
+                : Map.of();
+        Trial trial = run(earlier(create()), isolate(byName(environment)).values());
         trial.failures.values().stream().findFirst().ifPresent(failure -> {
             throw failure;
         });
         copy(trial.sources().values(), name -> premature.contains(name) || !withoutFiles.contains(name));
+        Map<String, Object> fromFiles = defaults(trial.sources());
+        fromFiles.entrySet().removeAll(control.entrySet());
+        addDefaults(fromFiles);
     }
 
     /** Returns whether a post-processor before the hook adds a source when it is missing. */
@@ -195,8 +224,7 @@ public final class PostProcessors {
     /** Records that the post-processors have run on the real environment. */
     public void finished() {
         MutablePropertySources sources = environment.getPropertySources();
-        if (!previewed.keySet().stream().allMatch(sources::contains)
-                || !defaultsMissingIn(byName(environment)).isEmpty()) {
+        if (!previewed.keySet().stream().allMatch(sources::contains)) {
             restoreSingleRuns(sources);
         }
         unprocessed = Map.of();
@@ -210,12 +238,15 @@ public final class PostProcessors {
     private void restoreSingleRuns(MutablePropertySources sources) {
         Map<String, PropertySource<?>> repeated = runWithoutFiles().sources();
         copy(previewed.values(), name -> !sources.contains(name) && !repeated.containsKey(name));
-        Map<String, Object> missing = defaultsMissingIn(byName(environment));
-        missing.keySet().retainAll(defaultsMissingIn(repeated).keySet());
-        if (!missing.isEmpty()) {
-            Map<String, Object> merged = defaults(byName(environment));
-            merged.putAll(missing);
-            sources.addLast(new MapPropertySource(DEFAULTS, merged));
+    }
+
+    private void addDefaults(Map<String, Object> values) {
+        if (!values.isEmpty()) {
+            MapPropertySource merged = byName(environment).get(DEFAULTS) instanceof MapPropertySource source
+                    ? new Copy(source)
+                    : new MapPropertySource(DEFAULTS, new LinkedHashMap<>());
+            merged.getSource().putAll(values);
+            environment.getPropertySources().addLast(merged);
         }
     }
 
@@ -237,10 +268,8 @@ public final class PostProcessors {
     /** Returns the sources with a copy of the default properties, into whose map post-processors often write. */
     private static Map<String, PropertySource<?>> isolate(Map<String, PropertySource<?>> sources) {
         Map<String, PropertySource<?>> isolated = new LinkedHashMap<>(sources);
-        // A subclass of the application's own may do more than read its map, such as decrypt.
-        if (sources.get(DEFAULTS) instanceof MapPropertySource source
-                && source.getClass().getName().startsWith("org.springframework.")) {
-            isolated.put(DEFAULTS, new MapPropertySource(DEFAULTS, defaults(sources)));
+        if (sources.get(DEFAULTS) instanceof MapPropertySource source) {
+            isolated.put(DEFAULTS, new Copy(source));
         }
         return isolated;
     }
