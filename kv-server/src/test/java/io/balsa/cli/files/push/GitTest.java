@@ -72,7 +72,9 @@ final class GitTest extends SharedServer {
         server.put("p/old", "secret");
         Run run = server.start("push", directory.resolve("build/config"), "--prune", "--yes")
                 .exits(0);
-        assertThat(run.out()).contains("create p/a", "create p/b", "delete p/old").doesNotContain("secret");
+        assertThat(run.out())
+                .contains("create p/a", "create p/b", "delete p/old")
+                .doesNotContain("secret");
         assertThat(run.err().lines()).singleElement().asString().contains("Git ignores all");
     }
 

@@ -158,8 +158,8 @@ public final class PostProcessors {
         }
         for (String name : runAll(unprocessed).failures.keySet()) {
             if (!failedWithoutFiles.contains(name)) {
-                failure.addSuppressed(new IllegalStateException(name
-                        + " fails when it runs again, as it does with a 'balsa:' import. Add it to " + RUN_ONCE));
+                failure.addSuppressed(new IllegalStateException(
+                        name + " fails when it runs again, as it does with a 'balsa:' import. Add it to " + RUN_ONCE));
             }
         }
     }
