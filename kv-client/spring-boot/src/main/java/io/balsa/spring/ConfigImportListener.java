@@ -94,7 +94,8 @@ final class ConfigImportListener implements SmartApplicationListener {
         ConfigurableEnvironment environment = prepared.getEnvironment();
         ConfigImportLifecycle early = lifecycle;
         if (isEnabled(environment)
-                && (early == null ? ConfigImport.isRequested(environment) : early.discardIfIncomplete())) {
+                && ConfigImport.isRequested(environment)
+                && (early == null || early.discardIfIncomplete())) {
             load(environment, environment, prepared.getSpringApplication(), running);
         }
     }

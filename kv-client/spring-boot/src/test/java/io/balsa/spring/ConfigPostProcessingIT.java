@@ -340,6 +340,39 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aPostProcessorWithTheHooksOrderMayCopyTheFiles() throws Exception {
+        files.push("application.yml", "password: '" + Encryption.OWN_COPY.encrypt("first") + "'");
+        OwnPostProcessor.order = ConfigDataEnvironmentPostProcessor.ORDER + 1;
+        OwnPostProcessor.action = Encryption.replaceFiles(Encryption::copy);
+        try (Instance instance = files.start(List.of(), Refreshable.class)) {
+            assertThat(instance.resolve("${password}")).isEqualTo("first");
+            for (String password : List.of("second", "third")) {
+                files.push("application-default.yml", "password: '" + Encryption.OWN_COPY.encrypt(password) + "'");
+                files.nextEvent();
+                assertThat(instance.resolve("${password}")).isEqualTo(password);
+                instance.context.getBean(ContextRefresher.class).refresh();
+                assertThat(instance.resolve("${password}")).isEqualTo(password);
+            }
+        }
+    }
+
+    @Test
+    void anImportThatAPostProcessorAddsSurvivesACopy() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            add(environment, "own", Map.of("spring.config.import", "balsa:" + files.prefix));
+            ConfigDataEnvironmentPostProcessor.applyTo(environment);
+            Encryption.replaceFiles(Encryption::copy).accept(environment);
+        };
+        try (Instance instance = files.start("spring.config.import=")) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+            files.push("application.yml", "host: db2");
+            files.nextEvent();
+            assertThat(instance.resolve("${host}")).isEqualTo("db2");
+        }
+    }
+
+    @Test
     void aPostProcessorMayTakeTheClientsSettingsFromTheBootstrapRegistry() throws Exception {
         assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
         files.push("application.yml", "host: db1");

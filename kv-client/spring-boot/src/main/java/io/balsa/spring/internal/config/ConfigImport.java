@@ -3,7 +3,6 @@ package io.balsa.spring.internal.config;
 import io.balsa.client.BalsaClient;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -13,7 +12,6 @@ import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 
 /** The {@code balsa:} imports of one application, from their first load until it stops. */
@@ -72,8 +70,8 @@ public final class ConfigImport implements AutoCloseable {
      */
     public static boolean isRequested(ConfigurableEnvironment environment) {
         // The temporary application of Spring Cloud's refresh is closed at once, so its files would never change.
-        return !environment.getPropertySources().contains("refreshArgs")
-                && !RefreshLink.newSlots(environment).isEmpty();
+        return !RefreshLink.newSlots(environment).isEmpty()
+                && !environment.getPropertySources().contains("refreshArgs");
     }
 
     /**
@@ -115,10 +113,7 @@ public final class ConfigImport implements AutoCloseable {
      * @return whether it has
      */
     public boolean discardIfIncomplete() {
-        // A post-processor may have replaced the loaded markers with copies, which are no longer slots.
-        Map<String, PropertySource<?>> others = PostProcessors.byName(environment);
-        others.keySet().removeAll(sources.generation().sources().keySet());
-        if (RefreshLink.newSlots(environment, others.values()).isEmpty()) {
+        if (RefreshLink.newSlots(environment).stream().allMatch(sources::has)) {
             return false;
         }
         close();

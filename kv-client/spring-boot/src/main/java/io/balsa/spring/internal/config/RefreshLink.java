@@ -66,12 +66,8 @@ public final class RefreshLink {
 
     /** Returns the slots that belong to no running import, highest precedence first. */
     static List<Slot> newSlots(ConfigurableEnvironment environment) {
-        return newSlots(environment, environment.getPropertySources());
-    }
-
-    static List<Slot> newSlots(ConfigurableEnvironment environment, Iterable<PropertySource<?>> sources) {
         List<ImportedSources> running = imports(environment);
-        return Slot.in(sources).stream()
+        return Slot.in(environment).stream()
                 .filter(slot -> running.stream().noneMatch(imported -> imported.has(slot)))
                 .toList();
     }

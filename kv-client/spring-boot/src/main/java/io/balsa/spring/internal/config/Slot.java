@@ -4,12 +4,15 @@ import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
@@ -27,7 +30,8 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
     /** An unlisted property, by which a marker is recognized behind a wrapper. */
     private static final String PROPERTY = "balsa:slot";
 
-    private static final String POSITION = " (position)";
+    /** The latest slot for each marker name. A post-processor's copy of a marker retains only the name. */
+    private static final Map<String, Slot> MARKED = new ConcurrentHashMap<>();
 
     Slot {
         for (ConfigDataLocation part : location.split()) {
@@ -40,16 +44,14 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
         }
     }
 
-    /** Returns the slots among some sources, in their order. */
-    static List<Slot> in(Iterable<PropertySource<?>> sources) {
+    /** Returns the slots of an environment, highest precedence first. */
+    static List<Slot> in(ConfigurableEnvironment environment) {
         List<Slot> slots = new ArrayList<>();
-        for (PropertySource<?> source : sources) {
+        for (PropertySource<?> source : environment.getPropertySources()) {
             if (source.getName().startsWith(SCHEME) && source.getProperty(PROPERTY) instanceof Slot slot) {
                 slots.add(slot);
-            } else if (source.getName().startsWith(SCHEME) && source.getName().endsWith(POSITION)) {
-                throw new IllegalStateException("An EnvironmentPostProcessor has replaced '" + source.getName()
-                        + "' with a copy before its files were loaded. Give it an order above"
-                        + " ConfigDataEnvironmentPostProcessor.ORDER + 1");
+            } else {
+                Optional.ofNullable(MARKED.get(source.getName())).ifPresent(slots::add);
             }
         }
         return slots;
@@ -61,7 +63,7 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
                         .map(part -> StringUtils.trimTrailingCharacter(part.getValue(), '/'))
                         .collect(Collectors.joining(";"))
                 + qualifier()
-                + (isProfileSpecific ? " (profiles)" : POSITION);
+                + (isProfileSpecific ? " (profiles)" : " (position)");
     }
 
     /** Returns what distinguishes this slot's sources from those of a bootstrap context that has the same import. */
@@ -71,6 +73,7 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
 
     /** Returns the marker. It has the type of a local file, which Spring Cloud requires to preserve its position. */
     PropertySource<?> marker() {
+        MARKED.put(name(), this);
         return new OriginTrackedMapPropertySource(name(), new AbstractMap<String, Object>() {
             @Override
             public @Nullable Object get(@Nullable Object key) {
