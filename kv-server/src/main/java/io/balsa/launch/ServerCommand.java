@@ -68,10 +68,8 @@ public final class ServerCommand implements Callable<Integer> {
         }
         ServerConfig config = config();
         if (options.isCheckOnly()) {
-            StartupReport report = check(config);
-            // This shell has another limit on open files than the service.
-            new ConnectionCapacity(MemoryLimits.ofThisJvm().clientBudgetBytes(), Long.MAX_VALUE).check(config, report);
-            return print(withMemoryCheck(config, report));
+            return print(withMemoryCheck(
+                    config, check(config, MemoryLimits.ofThisJvm().clientBudgetBytes())));
         }
         ServerRunner run = new ServerRunner(config, process());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ShutdownLimit.run(run::stop), "shutdown-limit"));
@@ -100,8 +98,16 @@ public final class ServerCommand implements Callable<Integer> {
                 false);
     }
 
+    /** Runs the checks that do not depend on the server's memory. */
     StartupReport check(ServerConfig config) {
-        StartupReport report = StartupCheck.run(config);
+        return check(config, Long.MAX_VALUE);
+    }
+
+    private StartupReport check(ServerConfig config, long clientBudgetBytes) {
+        // This shell has another limit on open files than the service.
+        ConnectionCapacity capacity = new ConnectionCapacity(clientBudgetBytes, Long.MAX_VALUE);
+        StartupReport report = StartupCheck.run(config, capacity);
+        capacity.check(config, report);
         ServiceUserCheck.run(config, report);
         return withUnknownVariables(report);
     }

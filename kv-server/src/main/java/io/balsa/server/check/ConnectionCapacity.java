@@ -12,7 +12,7 @@ import io.balsa.server.config.ServerConfig;
  * @param byOpenFiles the connections that the limit on open files allows
  */
 public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
-    static final int DEFAULT_MAX = 20_000;
+    private static final int DEFAULT_MAX = 20_000;
 
     /** The heap that a connection with a watch retains. It was measured at 5.5 KB, and at up to 14.5 KB with TLS. */
     private static final int PLAIN_BYTES = 6 << 10;

@@ -50,10 +50,10 @@ public final class StartupCheck {
         this.config = config;
     }
 
-    /** Runs the checks outside the server, where only the highest default of its connection limit is known. */
-    public static StartupReport run(ServerConfig config) {
+    /** Runs the checks outside the server, which has at most the given capacity. */
+    public static StartupReport run(ServerConfig config, ConnectionCapacity capacity) {
         int configured = config.connectionsMax();
-        return run(config, configured == ClientLimits.DERIVED ? ConnectionCapacity.DEFAULT_MAX : configured);
+        return run(config, configured == ClientLimits.DERIVED ? capacity.defaultLimit(config) : configured);
     }
 
     private static StartupReport run(ServerConfig config, int connectionsMax) {

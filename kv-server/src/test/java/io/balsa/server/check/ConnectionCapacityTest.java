@@ -83,6 +83,16 @@ final class ConnectionCapacityTest {
                 .hasSize(warnings);
     }
 
+    @ParameterizedTest
+    @CsvSource({"128, 1", "250, 0"})
+    void theCheckComparesAClientLimitWithTheDerivedDefault(long mib, int warnings) throws IOException {
+        ConnectionCapacity capacity = new ConnectionCapacity(mib << 20, Long.MAX_VALUE);
+        assertThat(StartupCheck.run(config(false, "--client-connections=15000"), capacity)
+                        .items())
+                .filteredOn(item -> item.text().contains("connections in total"))
+                .hasSize(warnings);
+    }
+
     @Test
     void aServerDoesNotStartWithALimitThatItCannotHold() throws IOException {
         try (LocalNode node = new LocalNode(directory, "n1")) {
