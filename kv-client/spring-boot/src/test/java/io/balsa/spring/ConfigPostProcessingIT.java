@@ -243,7 +243,7 @@ class ConfigPostProcessingIT {
 
     @Test
     void theDefaultPropertiesEndUpAsWithoutAnImport() {
-        files.push("application.yml", "host: db1");
+        files.push("application.yml", "host: db1\nport: 2");
         AtomicBoolean isDone = new AtomicBoolean();
         OwnPostProcessor.action = environment -> {
             if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
@@ -256,15 +256,15 @@ class ConfigPostProcessingIT {
                 if (!isDone.getAndSet(true)) {
                     values.put("region", "north");
                 }
-                values.put("api", "https://" + environment.getProperty("region"));
+                values.put("api", environment.resolvePlaceholders("https://${region}:${port}"));
             }
         };
         String all = "${tags} ${url} ${offline:false} ${api}";
-        try (Instance local = files.start("tags=a", "host=db1", "balsa.config.enabled=false")) {
+        try (Instance local = files.start("tags=a", "host=db1", "port=2", "balsa.config.enabled=false")) {
             isDone.set(false);
-            try (Instance imported = files.start("tags=a")) {
+            try (Instance imported = files.start("tags=a", "port=1")) {
                 assertThat(imported.resolve(all))
-                        .endsWith("own jdbc:db1 false https://north")
+                        .endsWith("own jdbc:db1 false https://north:2")
                         .isEqualTo(local.resolve(all));
             }
         }
@@ -317,6 +317,9 @@ class ConfigPostProcessingIT {
 
         OwnPostProcessor.action = environment -> Assert.state(!environment.containsProperty("host"), "unknown host");
         assertThatThrownBy(files::start).hasMessage("unknown host").hasNoSuppressedExceptions();
+
+        OwnPostProcessor.action = environment -> Assert.state(environment.containsProperty("user"), "no user");
+        assertThatThrownBy(files::start).hasMessage("no user").hasNoSuppressedExceptions();
     }
 
     @ParameterizedTest

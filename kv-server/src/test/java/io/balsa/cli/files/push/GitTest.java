@@ -49,10 +49,11 @@ final class GitTest extends SharedServer {
 
     @Test
     void ignoredFilesAreStoredButNamedAndNeverPrinted() {
-        Run run = push("--yes").exits(0);
+        server.put("p/old", "former");
+        Run run = push("--yes", "--prune").exits(0);
         assertThat(keys()).containsExactly("p/link/.env", "p/link/a", "p/sub/.env", "p/sub/a", "p/untracked");
         assertThat(run.err().lines()).hasSize(2).allMatch(line -> line.matches(".*Git ignores .*/.env'.*"));
-        assertThat(run.out()).contains("+ 2").doesNotContain("secret");
+        assertThat(run.out()).contains("+ 2", "- former").doesNotContain("secret");
     }
 
     @Test
