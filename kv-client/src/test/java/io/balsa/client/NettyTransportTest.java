@@ -97,6 +97,22 @@ final class NettyTransportTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void requestThatIsAbortedBeforeItsStartIsNotRetained(boolean onlyIfUnsent) throws Exception {
+        try (HttpTransport transport = transport(1)) {
+            Exchange exchange = transport.open(Endpoint.parse(FakeServer.refusedUrl()), put("/late", "x"));
+            if (onlyIfUnsent) {
+                assertThat(exchange.abortUnsent("another server leads")).isTrue();
+            } else {
+                exchange.abort();
+            }
+            exchange.start();
+            assertThat(exchange.reply()).isCompletedExceptionally();
+            assertThat(transport.inFlight()).isZero();
+        }
+    }
+
     /** Again and again, at whatever moment between the start and the answer it comes. */
     @Test
     void abortedRequestReportsWhetherItWasSentAndDoesNotBlockTheNextRequest() throws Exception {

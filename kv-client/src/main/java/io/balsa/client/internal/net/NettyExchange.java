@@ -38,6 +38,12 @@ final class NettyExchange implements HttpTransport.Exchange {
             fail("closed", null);
             return;
         }
+        synchronized (this) {
+            if (abortReason != null) { // The abort may have come before the registration, and missed it.
+                transport.unregister(this);
+                return;
+            }
+        }
         try {
             connections.enter(this);
         } catch (RejectedExecutionException ended) {
