@@ -2,11 +2,14 @@ package io.balsa.spring.internal.config;
 
 import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +33,11 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
     /** An unlisted property, by which a marker is recognized behind a wrapper. */
     private static final String PROPERTY = "balsa:slot";
 
-    /** The latest slot for each marker name. A post-processor's copy of a marker retains only the name. */
-    private static final Map<String, Slot> MARKED = new ConcurrentHashMap<>();
+    /**
+     * The latest slot for each marker name, which is all that a post-processor's copy retains. Each thread has its own,
+     * because applications may start concurrently. A {@code ThreadLocal} would retain this class's loader.
+     */
+    private static final Map<Thread, Map<String, Slot>> MARKED = Collections.synchronizedMap(new WeakHashMap<>());
 
     Slot {
         for (ConfigDataLocation part : location.split()) {
@@ -46,12 +52,13 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
 
     /** Returns the slots of an environment, highest precedence first. */
     static List<Slot> in(ConfigurableEnvironment environment) {
+        Map<String, Slot> marked = MARKED.getOrDefault(Thread.currentThread(), Map.of());
         List<Slot> slots = new ArrayList<>();
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source.getName().startsWith(SCHEME) && source.getProperty(PROPERTY) instanceof Slot slot) {
                 slots.add(slot);
             } else {
-                Optional.ofNullable(MARKED.get(source.getName())).ifPresent(slots::add);
+                Optional.ofNullable(marked.get(source.getName())).ifPresent(slots::add);
             }
         }
         return slots;
@@ -73,7 +80,10 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
 
     /** Returns the marker. It has the type of a local file, which Spring Cloud requires to preserve its position. */
     PropertySource<?> marker() {
-        MARKED.put(name(), this);
+        // The location's origin would retain the application's class loader.
+        ConfigDataLocation withoutOrigin = Objects.requireNonNull(ConfigDataLocation.of(location.toString()));
+        MARKED.computeIfAbsent(Thread.currentThread(), thread -> new HashMap<>())
+                .put(name(), new Slot(withoutOrigin, names, isProfileSpecific));
         return new OriginTrackedMapPropertySource(name(), new AbstractMap<String, Object>() {
             @Override
             public @Nullable Object get(@Nullable Object key) {
