@@ -49,6 +49,7 @@ import io.balsa.metrics.StoreView;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.watch.Watches;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -56,6 +57,7 @@ import java.util.function.LongSupplier;
  * loop.
  *
  * @param lastTurnAgeMillis how long ago the Raft loop finished its last iteration
+ * @param isOpeningPort whether the etcd port is enabled, but does not accept connections yet
  * @param version the software version
  */
 public record Api(
@@ -66,6 +68,7 @@ public record Api(
         MemberProbe memberProbe,
         LongSupplier lastTurnAgeMillis,
         StartupReplay replay,
+        BooleanSupplier isOpeningPort,
         ElectionJournals journals,
         RemoteServers others,
         Metrics metrics,
@@ -117,7 +120,7 @@ public record Api(
                 new ElectionService(responses, journals),
                 new ServersService(responses, others, own),
                 new StatusService(responses, own, cluster, version),
-                new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis, replay),
+                new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis, replay, isOpeningPort),
                 new WatchService(responses, watches, authorizer),
                 new LimitService(store),
                 new AccessService(gateway, authorizer),

@@ -23,6 +23,7 @@ final class EtcdListener {
     private final String url;
     private final int tokenSeconds;
     private volatile @Nullable EtcdPort port;
+    private volatile boolean isListening;
 
     /**
      * @param address null if the etcd port is disabled
@@ -37,6 +38,11 @@ final class EtcdListener {
     /** Returns the advertised URL, or an empty string if the port is off. */
     String url() {
         return url;
+    }
+
+    /** Returns whether the port is enabled, but does not accept connections yet. */
+    boolean isOpening() {
+        return address != null && !isListening;
     }
 
     Future<?> start(
@@ -63,9 +69,10 @@ final class EtcdListener {
                 urls);
         EtcdPort opened = new EtcdPort(backend, shared.budgets(), tls, audit, shared.metrics(), tokenSeconds);
         port = opened;
-        return opened.start(vertx, address, eventLoops)
-                .onSuccess(listening ->
-                        ServerLog.LOG.info("{} serves etcd's v3 API{} on {}", id, ServerTls.describe(tls), address));
+        return opened.start(vertx, address, eventLoops).onSuccess(listening -> {
+            isListening = true;
+            ServerLog.LOG.info("{} serves etcd's v3 API{} on {}", id, ServerTls.describe(tls), address);
+        });
     }
 
     Future<Void> stop() {

@@ -330,6 +330,7 @@ public final class Server implements AutoCloseable {
                 new TransportMemberProbe(peers.transport()),
                 shared.lastTurnAgeMillis(),
                 new StartupReplay(raftThread.status()),
+                () -> etcd.isOpening(),
                 new TransportJournals(leadership.journal(), peers.transport()),
                 new TransportRemoteServers(
                         peers.transport(),
@@ -485,7 +486,8 @@ public final class Server implements AutoCloseable {
                                 shared.cluster().node(),
                                 store.directory().id(),
                                 raftThread::lastTurnAgeMillis,
-                                api.replay())
+                                api.replay(),
+                                api.isOpeningPort())
                         .isReady()
                 && !(config.access().authEnabled() && AuthenticationGuard.isPending(raftThread.access()));
     }

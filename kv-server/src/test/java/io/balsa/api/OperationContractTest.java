@@ -110,6 +110,16 @@ class OperationContractTest {
     }
 
     @Test
+    void aServerIsNotReadyUntilItsEtcdPortIsOpen() {
+        server.isOpeningPort = true;
+        Response opening = server.get("/readyz?verbose");
+        server.isOpeningPort = false;
+        assertThat(opening.status()).isEqualTo(503);
+        assertThat(opening.text()).contains("[-] the etcd port is not open yet");
+        assertThat(server.get("/readyz").status()).isEqualTo(200);
+    }
+
+    @Test
     void metricsComeAsPrometheusTextOrAsOpenMetrics() {
         server.get("/v1/limits");
         Response text = server.get("/metrics");

@@ -63,6 +63,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public final Metrics metrics = new Metrics();
     public final OpenApiDocument document = new OpenApiDocument();
     public final AtomicLong turnAgeMillis = new AtomicLong();
+    volatile boolean isOpeningPort;
     public volatile Vitals vitals = Vitals.INITIAL;
     /** A stand-in for Raft's event loop, or null if write connections are not moved to it. */
     final @Nullable Context raft;
@@ -151,6 +152,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 (id, address, timeoutMillis, reply) -> reply.accept(probeResult),
                 turnAgeMillis::get,
                 new StartupReplay(node.status()),
+                () -> isOpeningPort,
                 journals,
                 peers,
                 metrics,

@@ -133,6 +133,7 @@ public class HttpBenchmark {
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Result.Unusable("alone")),
                         () -> 0,
                         new StartupReplay(node.status()),
+                        () -> false,
                         NO_JOURNALS,
                         NO_OTHERS,
                         meters,

@@ -9,6 +9,7 @@ import io.balsa.http.Service;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Member;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** {@code /livez} and {@code /readyz}: whether to restart this server, and whether to send it traffic. */
@@ -24,12 +25,19 @@ public final class ProbeService implements Service {
     private final String directoryId;
     private final LongSupplier lastTurnAgeMillis;
     private final StartupReplay replay;
+    private final BooleanSupplier isOpeningPort;
 
-    public ProbeService(Node node, String directoryId, LongSupplier lastTurnAgeMillis, StartupReplay replay) {
+    public ProbeService(
+            Node node,
+            String directoryId,
+            LongSupplier lastTurnAgeMillis,
+            StartupReplay replay,
+            BooleanSupplier isOpeningPort) {
         this.directoryId = directoryId;
         this.node = node;
         this.lastTurnAgeMillis = lastTurnAgeMillis;
         this.replay = replay;
+        this.isOpeningPort = isOpeningPort;
     }
 
     @Override
@@ -55,7 +63,8 @@ public final class ProbeService implements Service {
                 && unapplied(status) <= UNAPPLIED_ENTRIES_MAX
                 && replay.remaining(status) == 0
                 && status.data() == NodeStatus.Data.CURRENT
-                && hasJoined(status);
+                && hasJoined(status)
+                && !isOpeningPort.getAsBoolean();
     }
 
     private static long unapplied(NodeStatus status) {
@@ -86,6 +95,9 @@ public final class ProbeService implements Service {
                     hasJoined
                             ? "this server has joined the cluster"
                             : "this server has not finished joining the cluster");
+            if (isOpeningPort.getAsBoolean()) {
+                check(text, false, "the etcd port is not open yet");
+            }
         }
         text.append(ready ? "ready\n" : "not ready\n");
         respond(exchange, ready, text.toString());
