@@ -38,6 +38,7 @@ final class FakeServer implements AutoCloseable {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private volatile Script script;
     private volatile boolean scriptsEverything;
+    private volatile String role = "follower";
 
     /** Computes the response to a request. It may block. */
     interface Script {
@@ -82,9 +83,13 @@ final class FakeServer implements AutoCloseable {
 
         /** Returns the status of a follower without a leader, which offers write sessions. */
         static Response status(long since, String member) {
+            return status("follower", since, member);
+        }
+
+        private static Response status(String role, long since, String member) {
             return json(200, """
-                    {"id":"n1","role":"follower","term":1,"commitIndex":1,"lastApplied":1,"revision":0,
-                     "memberUrls":["%s"]}""".formatted(member)).with("Kv-Write-Since", String.valueOf(since));
+                    {"id":"n1","role":"%s","term":1,"commitIndex":1,"lastApplied":1,"revision":0,
+                     "memberUrls":["%s"]}""".formatted(role, member)).with("Kv-Write-Since", String.valueOf(since));
         }
 
         static Response written(long revision) {
@@ -148,6 +153,12 @@ final class FakeServer implements AutoCloseable {
         return this;
     }
 
+    /** Reports that it is the leader. A client that finds none writes to whichever server's status arrived last. */
+    FakeServer leading() {
+        role = "leader";
+        return this;
+    }
+
     void script(Script next) {
         script = next;
     }
@@ -173,7 +184,7 @@ final class FakeServer implements AutoCloseable {
 
     private Response respond(Request request) throws Exception {
         if (!scriptsEverything && request.isStatus()) {
-            return Response.status(7, url());
+            return Response.status(role, 7, url());
         }
         if (!scriptsEverything && request.isEmptyBatch()) {
             return Response.json(200, "{\"results\":[]}");

@@ -8,9 +8,11 @@ import io.balsa.client.FakeServer.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,15 @@ final class ObserverTest extends BatchFixture {
 
     /** Writes down what it hears of the callers' calls; of the client's own it does not. */
     private final class Diary implements ClientObserver {
+        private final Set<String> connectionEvents = ConcurrentHashMap.newKeySet();
+
+        /** Records each event once, because the status query after a slow call can need another connection. */
+        private void addConnectionEvent(String event) {
+            if (connectionEvents.add(event)) {
+                events.add(event);
+            }
+        }
+
         @Override
         public CallObserver called(CallInfo call) {
             if (call.byClient()) {
@@ -52,12 +63,12 @@ final class ObserverTest extends BatchFixture {
 
         @Override
         public void connected(String server) {
-            events.add("connected " + server);
+            addConnectionEvent("connected " + server);
         }
 
         @Override
         public void disconnected(String server) {
-            events.add("disconnected " + server);
+            addConnectionEvent("disconnected " + server);
         }
 
         @Override

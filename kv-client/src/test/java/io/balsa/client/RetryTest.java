@@ -166,8 +166,10 @@ final class RetryTest {
         FakeServer follower = server(request -> Response.redirect(old.url() + request.target()));
         BalsaClient client = client(follower.url());
         client.put("k", "v");
-        old.script(request -> Response.problem(503, "no_leader", "not_applied", true));
-        follower.script(request -> Response.written(58));
+        old.script(request -> {
+            follower.leading().script(write -> Response.written(58));
+            return Response.problem(503, "no_leader", "not_applied", true);
+        });
         assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
         assertThat(old.calls()).hasSize(2);
     }

@@ -253,10 +253,11 @@ final class TlsTest {
                 assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
             }
             plain.script(request -> Response.written(57));
-            secure.script(request -> Response.redirect(plain.url() + request.target()));
+            secure.leading().script(request -> Response.redirect(plain.url() + request.target()));
             try (BalsaClient client =
                     client(secure.url(), plain.url()).batching(false).build()) {
                 assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
+                assertThat(secure.calls()).hasSizeGreaterThan(1);
             }
         }
     }
@@ -284,8 +285,9 @@ final class TlsTest {
     void tokenIsNotSentOnARedirectToAnUnconfiguredHttpAddress() throws Exception {
         try (FakeServer given = new FakeServer(request -> Response.written(57));
                 FakeServer another = new FakeServer(request -> Response.written(57));
-                FakeServer secure =
-                        new FakeServer(request -> Response.redirect(another.url() + request.target()), tls("server"));
+                FakeServer secure = new FakeServer(
+                                request -> Response.redirect(another.url() + request.target()), tls("server"))
+                        .leading();
                 BalsaClient client = client(secure.url(), given.url())
                         .token("balsa_secret")
                         .batching(false)
