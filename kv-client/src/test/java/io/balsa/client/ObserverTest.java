@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ObserverTest extends BatchFixture {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final AtomicInteger openConnections = new AtomicInteger();
     private volatile Map<String, String> headers = Map.of();
 
     /** Writes down what it hears of the callers' calls; of the client's own it does not. */
@@ -63,11 +65,13 @@ final class ObserverTest extends BatchFixture {
 
         @Override
         public void connected(String server) {
+            openConnections.incrementAndGet();
             addConnectionEvent("connected " + server);
         }
 
         @Override
         public void disconnected(String server) {
+            openConnections.decrementAndGet();
             addConnectionEvent("disconnected " + server);
         }
 
@@ -129,6 +133,7 @@ final class ObserverTest extends BatchFixture {
                         "create k", leader.url() + ": 412 precondition_failed: why", "PreconditionFailedException");
         client.close();
         assertThat(heard()).containsExactlyInAnyOrder("disconnected " + leader.url(), "disconnected " + follower.url());
+        assertThat(openConnections).hasValue(0);
         assertThatThrownBy(() -> client.get("k")).isInstanceOf(NotAppliedException.class);
         assertThat(heard()).startsWith("get k").endsWith("NotAppliedException");
     }
