@@ -341,7 +341,8 @@ final class TransferTest {
                 "971c0307",
                 "c2f4f8b2",
                 "2dc84e28",
-                "684cc5bc")) {
+                "684cc5bc",
+                "1909adf6")) {
             String backup = "src/test/resources/released/" + release + "/all.backup";
             server.load(server.balsa("export", "--backup", backup).succeeded().out())
                     .succeeded();
