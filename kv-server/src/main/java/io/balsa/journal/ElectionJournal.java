@@ -246,7 +246,7 @@ public final class ElectionJournal {
         long term = transition.term();
         switch (transition.trigger()) {
             case STARTED -> cause = Election.Trigger.STARTED;
-            case FORMED, SOLE_VOTER, ELECTION_TIMEOUT -> open(term + 1, Election.Trigger.TIMEOUT);
+            case FORMED, ELECTION_TIMEOUT -> open(term + 1, Election.Trigger.TIMEOUT);
             case CONNECTION_CLOSED -> open(term + 1, Election.Trigger.CONNECTION_CLOSED);
             case LEADER_TRANSFER -> {
                 transferTerm = term;

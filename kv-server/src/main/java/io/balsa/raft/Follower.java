@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to candidates and leaders, and starts an election when it hears from neither (§5.2). */
@@ -22,7 +21,7 @@ final class Follower extends RaftRole {
     private boolean leaderDisconnected;
     private boolean electionDeferred;
     private boolean votedThisTurn;
-    private Transition.Trigger timeoutTrigger = Transition.Trigger.ELECTION_TIMEOUT;
+    private boolean newCluster;
 
     /**
      * How many election timeouts have passed without an election because this server was not allowed to campaign. Reset
@@ -34,19 +33,6 @@ final class Follower extends RaftRole {
         super(raft);
         this.leader = leader;
         this.ticksUntilElection = raft.timers().randomElectionTicks();
-    }
-
-    /**
-     * Creates the role in which a server starts. A sole voter has no leader to wait for, so it campaigns at its first
-     * tick. If it steps down later, it waits as usual, because its membership may then be outdated.
-     */
-    static Follower atStartup(Raft raft) {
-        Follower follower = new Follower(raft, null);
-        if (raft.membership().voters().equals(List.of(raft.self()))) {
-            follower.ticksUntilElection = 1;
-            follower.timeoutTrigger = Transition.Trigger.SOLE_VOTER;
-        }
-        return follower;
     }
 
     @Override
@@ -104,7 +90,10 @@ final class Follower extends RaftRole {
                 raft.becomePreCandidate(Transition.Trigger.ELECTION_TIMEOUT);
             }
         } else if (ticksUntilElection <= 0 && !hasLeaseGrant) {
-            raft.becomePreCandidate(leaderDisconnected ? Transition.Trigger.CONNECTION_CLOSED : timeoutTrigger);
+            raft.becomePreCandidate(
+                    leaderDisconnected
+                            ? Transition.Trigger.CONNECTION_CLOSED
+                            : newCluster ? Transition.Trigger.FORMED : Transition.Trigger.ELECTION_TIMEOUT);
         }
     }
 
@@ -136,8 +125,8 @@ final class Follower extends RaftRole {
      */
     @Override
     void membershipInitialized() {
-        if (leader == null && raft.currentTerm() == 0) {
-            timeoutTrigger = Transition.Trigger.FORMED;
+        newCluster = leader == null && raft.currentTerm() == 0;
+        if (newCluster) {
             int delayTicks = raft.membership().rankWithout(raft.self(), raft.self())
                     * 2
                     * raft.config().heartbeatTicks();

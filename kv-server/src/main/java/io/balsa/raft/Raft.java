@@ -73,7 +73,7 @@ public final class Raft {
         this.writtenHardState = hardState;
         this.commitIndex = lastApplied;
         this.lastApplied = lastApplied;
-        this.role = Follower.atStartup(this);
+        this.role = new Follower(this, null);
         recordTransition(Trigger.STARTED);
     }
 

@@ -21,8 +21,7 @@ public record Transition(long term, String role, @Nullable NodeId leader, Trigge
         NO_MAJORITY_CONTACT("lost contact with the majority"),
         HIGHER_TERM("saw a higher term"),
         FOUND_LEADER("heard from the leader of its term"),
-        REMOVED("its removal as a voter was committed"),
-        SOLE_VOTER("it is the only voter");
+        REMOVED("its removal as a voter was committed");
 
         private final String description;
 

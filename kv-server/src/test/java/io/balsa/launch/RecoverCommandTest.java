@@ -128,7 +128,7 @@ final class RecoverCommandTest {
     }
 
     private BalsaClient start() throws Exception {
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         node.awaitReady();
         return node.client().build();
     }

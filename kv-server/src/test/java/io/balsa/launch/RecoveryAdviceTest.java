@@ -34,7 +34,7 @@ final class RecoveryAdviceTest {
             Path disk = Files.createDirectory(directory.resolve("disk"));
             Path link =
                     Files.createSymbolicLink(Files.createDirectory(node.data).resolve(part), disk);
-            node.start();
+            node.start(LocalNode.SOLE_VOTER);
             node.balsa("put", "k", "kept");
             node.stop();
             ProcessCluster.delete(disk);
@@ -48,7 +48,7 @@ final class RecoveryAdviceTest {
             }
             Files.delete(link);
             assertThat(balsa(recover).output()).contains(" --join --cluster-id ");
-            assertThat(node.start("--join")).doesNotContain("empty data directory");
+            assertThat(node.start(LocalNode.SOLE_VOTER, "--join")).doesNotContain("empty data directory");
             assertThat(node.balsa("get", "k", "--output=json")).contains("kept");
         }
     }
@@ -57,7 +57,7 @@ final class RecoveryAdviceTest {
     void restoreCountsKeysAndPrintsACommandWithJoin() throws Exception {
         String backup = directory.resolve("backup").toString();
         try (LocalNode node = new LocalNode(directory, "n1")) {
-            node.start();
+            node.start(LocalNode.SOLE_VOTER);
             node.balsa("put", "k", "old");
             node.balsa("put", "deleted", "v");
             node.balsa("backup", backup + "-earlier"); // Its checkpoint leaves obsolete changes in the next backup.
@@ -71,7 +71,7 @@ final class RecoveryAdviceTest {
             assertThat(balsa("restore", backup, "--data-dir=" + node.data, "--raft=" + node.raft)
                             .output())
                     .contains(" --join --cluster-id ");
-            assertThat(node.start("--join")).doesNotContain("empty data directory");
+            assertThat(node.start(LocalNode.SOLE_VOTER, "--join")).doesNotContain("empty data directory");
             assertThat(node.balsa("get", "k", "--output=json")).contains("kept");
         }
     }

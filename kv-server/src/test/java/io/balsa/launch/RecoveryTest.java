@@ -74,6 +74,7 @@ final class RecoveryTest {
         LocalNode start(String data, String... more) throws Exception {
             List<String> options = new ArrayList<>(List.of(more));
             options.add(dataDir(data));
+            options.add(options.contains("--join") ? LocalNode.STEADY : LocalNode.SOLE_VOTER);
             node.start(options.toArray(String[]::new));
             if (!options.contains("--join")) {
                 node.awaitReady();

@@ -299,7 +299,7 @@ final class StartupCheckTest {
 
     @Test
     void noClusterIsFormedOverAStoreOneLevelDown() throws Exception {
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         node.stop();
         Path moved = Files.move(node.data, directory.resolve("moved"));
         Files.move(moved, Files.createDirectory(node.data).resolve("moved"));

@@ -66,7 +66,7 @@ final class ErrorPagesTest {
                         .discovery(false)
                         .writeSessions(hasSessions)
                         .build()) {
-            server.start();
+            server.start(LocalNode.SOLE_VOTER);
             server.awaitReady();
 
             write.accept(client);

@@ -41,7 +41,7 @@ final class ProxiedClientTest {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         server = new LocalNode(directory, "n1");
-        server.start();
+        server.start(LocalNode.SOLE_VOTER);
         server.awaitReady();
         proxy = new HttpProxy((request, client) -> {
             if (request.path().contains("%2F")) {

@@ -176,7 +176,7 @@ final class ShippedConfigurationsTest {
 
     private LocalNode soleVoter() throws IOException, InterruptedException {
         LocalNode node = node("n1");
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         node.awaitReady();
         return node;
     }

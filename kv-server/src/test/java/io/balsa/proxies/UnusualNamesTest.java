@@ -61,7 +61,7 @@ final class UnusualNamesTest {
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*PAGE.*")
     void namesArriveUnchanged(Setup setup, @TempDir Path directory) throws Exception {
         try (LocalNode node = new LocalNode(directory, "n1")) {
-            node.start();
+            node.start(LocalNode.SOLE_VOTER);
             node.awaitReady();
             try (ProxyProcess proxy = new ProxyProcess(setup, directory, Collections.nCopies(3, node.http));
                     BalsaClient direct = node.client().build();

@@ -59,7 +59,8 @@ final class RecipeServer implements AutoCloseable {
     }
 
     void start() throws Exception {
-        node.start("--data-dir=" + data, cluster);
+        // A single server has no election to lose, and leases must outlast its restart.
+        node.start("--data-dir=" + data, cluster, "--preset=standard");
     }
 
     void stop() {

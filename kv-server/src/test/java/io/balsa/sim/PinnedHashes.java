@@ -10,13 +10,13 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
-            1L, "51513f4009cfd57",
+            1L, "94b43ef1bf23a64a",
             2L, "ea4e0a0a5fc322b",
-            3L, "228f6486d1bbceb",
+            3L, "cf282f339258318f",
             5L, "a2b09d59e711b642",
             8L, "32466aa97c06bda9",
             10L, "2a283595f68431e7",
-            893L, "c644edad2db051d8",
+            893L, "fbdc3aefebf5bcb2",
             1336L, "fa5f1ab3928189c0"));
 
     private PinnedHashes() {}

@@ -44,6 +44,9 @@ public final class LocalNode implements AutoCloseable {
     /** Election timeouts that outlast the stalls of a busy machine. */
     public static final String STEADY = "--election-ms=2000-3000";
 
+    /** For a sole voter, which cannot lose an election, but waits for a timeout after each restart. */
+    public static final String SOLE_VOTER = "--preset=standard";
+
     public record Run(int exit, String output) {}
 
     public final String id;

@@ -49,9 +49,9 @@ final class NodeSettings {
         all.putIfAbsent("write-buffer-mb", String.valueOf(Math.min(32, memoryMib / 8)));
         // The standard preset adapts down to 150 ms, which an application's garbage collection often exceeds.
         if (!given.containsKey("preset")) {
-            // With read leases, a restart waits for the minimum timeout. A node without peers gains nothing from that.
+            // A node that no peer can reach has no election to lose, so its timeout only delays a restart.
             boolean alone = !given.containsKey("peers") && !given.containsKey("raft");
-            all.putIfAbsent("election-ms", alone && given.containsKey("read-leases") ? "150-300" : "1000-2000");
+            all.putIfAbsent("election-ms", alone ? "150-300" : "1000-2000");
         }
         return all.entrySet().stream()
                 .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())

@@ -39,7 +39,7 @@ public @interface BalsaCluster {
 
     /**
      * Returns the minimum election timeout; the maximum is twice as long. A shorter timeout replaces a paused or
-     * partitioned leader sooner, but a busy machine then causes unexpected elections. A single server never waits for it.
+     * partitioned leader sooner, but a busy machine then causes unexpected elections. A single server ignores it.
      *
      * @return the timeout in milliseconds, from 100 to 60,000
      */

@@ -68,7 +68,8 @@ public final class TestCluster implements AutoCloseable {
     private boolean closed;
 
     private TestCluster(int nodes, boolean etcd, Duration electionTimeout) throws IOException {
-        this.electionTimeout = electionTimeout;
+        // A single server has no election to lose, so a long timeout would only delay its restarts.
+        this.electionTimeout = nodes == 1 ? ELECTION_TIMEOUT_MIN : electionTimeout;
         waitMax = Collections.max(List.of(WAIT_MIN, electionTimeout.multipliedBy(10)));
         directory = Files.createTempDirectory("balsa-junit");
         for (int i = 1; i <= nodes; i++) {

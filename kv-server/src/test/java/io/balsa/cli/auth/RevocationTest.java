@@ -85,9 +85,9 @@ final class RevocationTest {
         server.stop();
         logged.clear();
         if (auth) {
-            server.start("--auth", "--operator-token", directory + "/token");
+            server.start(LocalNode.SOLE_VOTER, "--auth", "--operator-token", directory + "/token");
         } else {
-            server.start();
+            server.start(LocalNode.SOLE_VOTER);
         }
         eventually().ignoreExceptions().until(() -> status("nobody", "GET /v1/kv/a", "") < 500);
     }

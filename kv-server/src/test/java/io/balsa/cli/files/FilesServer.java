@@ -80,7 +80,7 @@ public final class FilesServer implements AutoCloseable {
 
     public FilesServer(Path directory) throws IOException, InterruptedException {
         node = new LocalNode(directory, "n1");
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         node.awaitReady();
         client = node.client().build();
     }

@@ -67,13 +67,13 @@ final class PullFaultsTest {
         server.start("pull", host, "--timeout", "200ms").exits(4);
         Run run = server.start("pull", host, "--watch", "--lock", "web", "--reload", "true", "--timeout", "2s")
                 .prints("balsa: ");
-        node.start();
+        node.start(LocalNode.SOLE_VOTER);
         server.put("p/a", "2");
         awaitContent("2");
 
         node.kill();
         run.prints("disconnected");
-        node.start("--data-dir=" + directory.resolve("empty"));
+        node.start(LocalNode.SOLE_VOTER, "--data-dir=" + directory.resolve("empty"));
         run.prints("there are no keys");
         assertThat(host.resolve("a")).hasContent("2");
         node.balsa("put", "p/b", "1");
@@ -85,7 +85,7 @@ final class PullFaultsTest {
         assertThat(LocalNode.run(Balsa.forSingleCommand(new RestoreCommand()), backup, restored, "--raft=" + node.raft)
                         .exit())
                 .isZero();
-        node.start(restored);
+        node.start(LocalNode.SOLE_VOTER, restored);
         awaitContent("1");
     }
 
@@ -100,7 +100,7 @@ final class PullFaultsTest {
         Files.delete(host.resolve("running"));
         run.prints("revision " + revision + " is in use, and its reload has succeeded");
 
-        server.node.start();
+        server.node.start(LocalNode.SOLE_VOTER);
         run.prints("switched");
         eventually(() -> assertThat(server.client.locks("")).isEmpty());
     }
