@@ -40,6 +40,8 @@ public final class Json {
             "logBytes",
             "stateBytes",
             "sinceContactMillis",
+            "connections",
+            "connectionsMax",
             "flushMillis",
             "pauseMillis",
             "sustainedDelayMillis",
