@@ -23,9 +23,17 @@ make_class_archives() {
   [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR || ($cache && ! -f $cache) ]] || return 0
   printf 'creating class archives for faster startup (takes up to a minute, once per build and JVM)\n' >&2
   rm -f "$server" "$command" "${server%.jsa}"-*.aot
-  # The archives only speed up startup, so a failure is ignored. A signal, however, aborts the whole script.
+  # The archives only speed up startup, so a failure is only reported. A signal, however, aborts the whole script.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130
-  [[ -z $cache ]] || touch "$cache" 2>/dev/null || true # After a failure, an empty cache file prevents another attempt.
+  local file
+  for file in "$server" "$command" ${cache:+"$cache"}; do
+    [[ -s $file ]] || printf 'warning: could not create %s, so startup will be slower. Check that %s has 500 MiB free.\n' \
+      "$file" "${TMPDIR:-/tmp}" >&2
+  done
+  # An empty cache file spares every later start of a local cluster another attempt. The script prepare deletes it.
+  if [[ $cache && ! -s $cache ]] && touch "$cache" 2>/dev/null; then
+    echo "To try again, run lib/prepare, or in a clone delete that empty .aot file." >&2
+  fi
 }
 
 # Records the archives by running a temporary two-server cluster and sending it requests. The first server's class archive goes

@@ -326,6 +326,25 @@ final class ClusterScriptTest {
     }
 
     @Test
+    void prepareReportsAFailedAotTrainingAndRepeatsIt() throws Exception {
+        String prepares = """
+                unset BALSA_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+                mkdir lib && cp deploy/local/{jvm,archives}.bash "$1" lib && touch lib/balsa.jar
+                echo 'find_java() { JAVA_MAJOR=25 JAVA_BUILD=25; }
+                  record_class_archives() { echo recording | tee "$1" "$2" ${TRAINS:+"$(aot_cache)"}; }' >>lib/archives.bash
+                for TRAINS in '' yes yes; do
+                  TRAINS=$TRAINS bash lib/prepare 2>&1 | grep -oE 'recording|could not create'
+                done
+                """;
+        String prepare = Path.of("../deploy/package/prepare").toAbsolutePath().toString();
+        Process bash = new ProcessBuilder("bash", "-c", prepares, "bash", prepare)
+                .directory(root.toFile())
+                .start();
+        assertThat(bash.inputReader(StandardCharsets.UTF_8).lines())
+                .containsExactly("recording", "could not create", "recording");
+    }
+
+    @Test
     void scriptFailsWithAnExplanationIfJavaIsMissingOrTooOld() throws Exception {
         says(
                 NO_JAVA,
