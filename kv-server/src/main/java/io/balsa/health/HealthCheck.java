@@ -39,7 +39,7 @@ public final class HealthCheck {
 
     static final String DOWN = "member-down";
     static final String CUT_OFF = "member-cut-off";
-    static final String TWO_VOTERS = "two-voters";
+    public static final String TWO_VOTERS = "two-voters";
 
     private static final String NOT_CAUGHT_UP = "the server has not yet applied the committed entries";
     private static final String CLUSTER = "the cluster";

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.advice.Operator.PrintedCommand;
 import io.balsa.advice.Operator.ReportedFinding;
+import io.balsa.health.Finding;
 import io.balsa.process.Ports;
 import io.balsa.process.SlowDisk;
 import io.balsa.testkit.KvHttp;
@@ -49,6 +50,7 @@ final class MembershipAdviceTest {
         "MembershipCheck: balsa member add",
         "HealthCheck: balsa member add",
         "Survey: balsa member add",
+        "ClusterCheck: balsa member remove",
         "HealthCheck: balsa member remove"
     })
     void standaloneServerGrowsIntoAClusterAndLosesAMember() throws Exception {
@@ -86,6 +88,10 @@ final class MembershipAdviceTest {
                 List.of(endpoints(n1)),
                 findings -> findings.stream().allMatch(finding -> finding.name().matches("even-voters|one-host")));
 
+        ReportedFinding even = awaitFinding("even-voters", REMOVE, endpoints(n1));
+        operator.follow(even.command(REMOVE).with("ID", "n3"), endpoints(n1));
+        even.awaitGone();
+
         n4.stop();
         ReportedFinding down = awaitFinding("member-down", REMOVE, endpoints(n1));
         operator.follow(down.command(REMOVE), endpoints(n1));
@@ -95,7 +101,6 @@ final class MembershipAdviceTest {
     @Test
     @Follows({
         "IdentityCheck: balsa member add",
-        "ClusterCheck: balsa member remove",
         "MembershipCheck: balsa member add",
         "MembershipCheck: balsa member add",
         "MembershipCheck: balsa member remove"
@@ -110,10 +115,13 @@ final class MembershipAdviceTest {
         split.awaitGone();
         n2.awaitVoters(2);
 
+        List<Finding> findings = Operator.awaitFindings(
+                List.of(endpoints(n1, n2)),
+                all -> all.stream().anyMatch(finding -> finding.name().equals("two-voters")));
+        assertThat(findings).extracting(Finding::name).doesNotContain("even-voters");
+
         // The leader is removed, because only its directory is certain to record its own removal.
-        ReportedFinding even = awaitFinding("even-voters", REMOVE, endpoints(n1, n2));
-        operator.follow(even.command(REMOVE).with("ID", "n1"), endpoints(n1, n2));
-        even.awaitGone();
+        balsa("member remove n1", endpoints(n1, n2));
 
         ReportedFinding removed = awaitFinding("removed-member", ADD, "--config=" + n1.file);
         restartEmptyWithJoin(n1);

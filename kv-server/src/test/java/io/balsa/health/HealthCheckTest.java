@@ -389,7 +389,8 @@ class HealthCheckTest {
                 .contains("the pod my-store-4", "Replace a lost node")
                 .doesNotContain("member remove");
         place("nodeName", "x", "x");
-        assertThat(health().findings().get(1).mend()).contains("separateNodes=required", "separateNodes=none");
+        assertThat(health().findings().get(1).mend())
+                .contains("With Helm", "separateNodes=required", "separateNodes=none", "With Kustomize");
         assertThat(new HelmRelease("my-store").withoutMajority()).contains("partitioned", "quarantined");
     }
 }

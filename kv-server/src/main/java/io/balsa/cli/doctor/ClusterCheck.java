@@ -4,6 +4,7 @@ import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.health.Finding;
+import io.balsa.health.HealthCheck;
 import io.balsa.health.HelmRelease;
 import io.balsa.json.JsonObject;
 import java.util.ArrayList;
@@ -76,7 +77,9 @@ final class ClusterCheck {
         List<JsonObject> voters = survey.members().stream()
                 .filter(member -> member.text("role").equals("voter"))
                 .toList();
-        if (!voters.isEmpty() && voters.size() % 2 == 0) {
+        boolean isReported =
+                diagnosis.findings().stream().anyMatch(found -> found.name().equals(HealthCheck.TWO_VOTERS));
+        if (!voters.isEmpty() && voters.size() % 2 == 0 && !isReported) {
             Finding even = new Finding(
                     "even-voters",
                     "the cluster",
