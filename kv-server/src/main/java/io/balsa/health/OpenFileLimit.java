@@ -17,9 +17,13 @@ public record OpenFileLimit(String files) {
                 .findFirst();
     }
 
-    /** Returns the number of client connections that the limit allows. */
+    /** Returns the number of client connections that the limit allows. Even a limit of 1,024 leaves them a third. */
     public long connections() {
-        return files.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(files) - OTHER_FILES;
+        if (files.equals("unlimited")) {
+            return Long.MAX_VALUE;
+        }
+        long limit = Long.parseLong(files);
+        return Math.max(limit - OTHER_FILES, limit / 3);
     }
 
     /** Returns a finding if the limit is too low for a server. */
@@ -31,8 +35,8 @@ public record OpenFileLimit(String files) {
                 new Finding(
                         "few-open-files",
                         where,
-                        "the limit on open files is " + files
-                                + ", but by default a server accepts at least 12,000 client connections",
+                        "the limit on open files is " + files + ", so a server accepts at most " + connections()
+                                + " client connections",
                         "Raise the hard limit to 65536, with LimitNOFILE in the server's systemd unit, or with nofile in /etc/security/limits.conf or the container's settings."));
     }
 }

@@ -1,9 +1,7 @@
 package io.balsa.server;
 
-import io.balsa.admission.ClientLimits;
 import io.balsa.health.ControlGroup;
 import io.balsa.health.OpenFileLimit;
-import io.balsa.http.HttpConfig;
 import io.balsa.logging.LogQueue;
 import io.balsa.server.check.ConnectionCapacity;
 import io.balsa.server.config.ServerConfig;
@@ -32,14 +30,8 @@ public record Host(long memoryBytes, PrintStream console, Runnable onFatalError,
                         .orElse(Long.MAX_VALUE));
     }
 
-    /** Returns the connection limit. An embedded server shares its open files, so it keeps the lowest default. */
     int connectionsMax(ServerConfig config) {
-        if (config.connectionsMax() != ClientLimits.DERIVED) {
-            return config.connectionsMax();
-        }
-        return isEmbedded
-                ? HttpConfig.CONNECTIONS_DEFAULT
-                : connectionCapacity().defaultLimit(config);
+        return connectionCapacity().limit(config, isEmbedded);
     }
 
     /** Prints to the console without blocking. It usually shares its reader with the log. */

@@ -1,12 +1,13 @@
 package io.balsa.server.check;
 
+import io.balsa.admission.ClientLimits;
 import io.balsa.health.OpenFileLimit;
 import io.balsa.http.HttpConfig;
 import io.balsa.server.config.ServerConfig;
 
 /**
  * How many client connections a process has the resources for. It gives {@code --max-connections} its default, and
- * checks a configured value. The lowest default is always allowed.
+ * checks a configured value. A value up to the lowest default is no error, but the open files can lower it.
  *
  * @param memoryBytes the budget for clients, of which connections may use half
  * @param byOpenFiles the connections that the limit on open files allows
@@ -22,10 +23,14 @@ public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
     /** What gRPC adds. A plain connection to the etcd port with a watch was measured at 12.3 KiB. */
     private static final int ETCD_BYTES = 7 << 10;
 
-    /** Returns the default limit of a standalone server. */
-    public int defaultLimit(ServerConfig config) {
-        long allowed = Math.min(memoryBytes / 2 / bytesPerConnection(config), byOpenFiles);
-        return (int) Math.max(HttpConfig.CONNECTIONS_DEFAULT, Math.min(DEFAULT_MAX, allowed));
+    /** Returns the limit that applies. An embedded server shares its open files, so it has the lowest default. */
+    public int limit(ServerConfig config, boolean isEmbedded) {
+        long wanted = config.connectionsMax();
+        if (wanted == ClientLimits.DERIVED) {
+            long byMemory = isEmbedded ? 0 : memoryBytes / 2 / bytesPerConnection(config);
+            wanted = Math.max(HttpConfig.CONNECTIONS_DEFAULT, Math.min(DEFAULT_MAX, byMemory));
+        }
+        return (int) Math.min(wanted, byOpenFiles);
     }
 
     /** Reports an error for each resource that the configured limit exceeds. */
@@ -48,7 +53,7 @@ public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
                     "few-open-files",
                     "--max-connections",
                     limit + " connections need " + (limit + OpenFileLimit.OTHER_FILES)
-                            + " open files, but the limit is " + (byOpenFiles + OpenFileLimit.OTHER_FILES),
+                            + " open files, but the limit allows only " + byOpenFiles + " connections",
                     "Lower it, or raise the hard limit with LimitNOFILE in the server's systemd unit, or with nofile in"
                             + " /etc/security/limits.conf or the container's settings.");
         }

@@ -2,7 +2,6 @@ package io.balsa.server.check;
 
 import static io.balsa.logging.ServerLog.LOG;
 
-import io.balsa.admission.ClientLimits;
 import io.balsa.logging.ShellWords;
 import io.balsa.node.StorageException;
 import io.balsa.node.loop.Compaction;
@@ -52,8 +51,7 @@ public final class StartupCheck {
 
     /** Runs the checks outside the server, which has at most the given capacity. */
     public static StartupReport run(ServerConfig config, ConnectionCapacity capacity) {
-        int configured = config.connectionsMax();
-        return run(config, configured == ClientLimits.DERIVED ? capacity.defaultLimit(config) : configured);
+        return run(config, capacity.limit(config, false));
     }
 
     private static StartupReport run(ServerConfig config, int connectionsMax) {

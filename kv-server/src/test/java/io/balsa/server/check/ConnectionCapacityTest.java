@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.balsa.health.OpenFileLimit;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -33,11 +34,11 @@ final class ConnectionCapacityTest {
         "500, 64536, true, 18285",
         "192, 64536, false, 16384",
         "250, 15000, false, 15000",
-        "32, 24, false, 12000"
+        "32, 64536, false, 12000",
+        "250, 3096, false, 3096"
     })
-    void defaultFollowsTheResourcesAndIsNeverBelowTwelveThousand(long mib, long files, boolean hasTls, int expected)
-            throws IOException {
-        assertThat(new ConnectionCapacity(mib << 20, files).defaultLimit(config(hasTls, "--quota-mb=1")))
+    void defaultFollowsTheResources(long mib, long files, boolean hasTls, int expected) throws IOException {
+        assertThat(new ConnectionCapacity(mib << 20, files).limit(config(hasTls, "--quota-mb=1"), false))
                 .isEqualTo(expected);
     }
 
@@ -57,12 +58,26 @@ final class ConnectionCapacityTest {
                 .containsExactly(error.isEmpty() ? new String[0] : new String[] {error});
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "unlimited, --quota-mb=1, 12000",
+        "4096, --quota-mb=1, 3096",
+        "4096, --max-connections=4000, 3096",
+        "4096, --max-connections=3000, 3000",
+        "1024, --quota-mb=1, 341"
+    })
+    void theOpenFilesLowerASettingAndTheDefaultOfAnEmbeddedServer(String files, String option, int expected)
+            throws IOException {
+        ConnectionCapacity capacity = new ConnectionCapacity(500 << 20, new OpenFileLimit(files).connections());
+        assertThat(capacity.limit(config(false, option), true)).isEqualTo(expected);
+    }
+
     @Test
     void theEtcdPortLowersTheDefault() throws IOException {
         ServerConfig config = config(false, "--etcd-port=0");
-        assertThat(new ConnectionCapacity(250 << 20, 64_536).defaultLimit(config))
+        assertThat(new ConnectionCapacity(250 << 20, 64_536).limit(config, false))
                 .isEqualTo(12_000);
-        assertThat(new ConnectionCapacity(500 << 20, 64_536).defaultLimit(config))
+        assertThat(new ConnectionCapacity(500 << 20, 64_536).limit(config, false))
                 .isEqualTo(19_692);
     }
 
