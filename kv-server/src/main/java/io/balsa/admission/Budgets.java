@@ -67,7 +67,11 @@ public final class Budgets {
     public @Nullable ClientBudget admitOrReserve(SocketAddress remote, Runnable close) {
         ClientBudget budget = newBudget(remote);
         ExceededLimit exceeded = budget.exceededLimit();
-        if (exceeded == null || reserve.enter(budget, close)) {
+        Runnable displace = () -> {
+            budget.countRefusal();
+            close.run();
+        };
+        if (exceeded == null || reserve.enter(budget, displace)) {
             return budget;
         }
         countRefusal(exceeded);

@@ -21,12 +21,12 @@ public final class ClientBudget {
         return exceeded;
     }
 
-    /** Protects a connection in the reserve from being displaced, because its request is served. */
+    /** Protects a connection in the reserve from being displaced. */
     public void keepInReserve() {
         budgets.reserve.keep(this);
     }
 
-    /** Records that the request of a connection in the reserve is rejected. */
+    /** Records that a connection in the reserve is displaced, or that its request is rejected. */
     public void countRefusal() {
         budgets.countRefusal(Objects.requireNonNull(exceeded));
     }

@@ -6,32 +6,32 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The connections above a limit. Each carries a single request, which is served if it is a probe's or an operator's, and
- * otherwise rejected. Clients cannot occupy the reserve, because a new connection displaces the oldest one that is not
- * being served. Thread-safe.
+ * The connections above a limit, each of which carries a single request. Clients cannot occupy the reserve, because a
+ * new connection displaces the oldest one, except those of probes and operators. That is usually a watch or a long wait,
+ * whose client then connects again. Thread-safe.
  */
 public final class ConnectionReserve {
     /** Large enough that a probe can send its request before a crowd of reconnecting clients displaces it. */
     public static final int SIZE = 512;
 
     /** The connections that can be displaced, oldest first, with the actions that close them. */
-    private final Map<ClientBudget, Runnable> waiting = new LinkedHashMap<>();
+    private final Map<ClientBudget, Runnable> displaceable = new LinkedHashMap<>();
 
-    private final Set<ClientBudget> served = new HashSet<>();
+    private final Set<ClientBudget> kept = new HashSet<>();
 
     ConnectionReserve() {}
 
-    /** Adds a connection. Returns false if all connections in the reserve are being served. */
+    /** Adds a connection. Returns false if all connections in the reserve are being kept. */
     boolean enter(ClientBudget connection, Runnable close) {
         Runnable displace;
         synchronized (this) {
-            if (served.size() >= SIZE) {
+            if (kept.size() >= SIZE) {
                 return false;
             }
-            displace = waiting.size() + served.size() < SIZE
+            displace = displaceable.size() + kept.size() < SIZE
                     ? () -> {}
-                    : waiting.remove(waiting.keySet().iterator().next());
-            waiting.put(connection, close);
+                    : displaceable.remove(displaceable.keySet().iterator().next());
+            displaceable.put(connection, close);
         }
         if (displace != null) {
             displace.run();
@@ -40,13 +40,13 @@ public final class ConnectionReserve {
     }
 
     synchronized void keep(ClientBudget connection) {
-        if (waiting.remove(connection) != null) {
-            served.add(connection);
+        if (displaceable.remove(connection) != null) {
+            kept.add(connection);
         }
     }
 
     synchronized void leave(ClientBudget connection) {
-        waiting.remove(connection);
-        served.remove(connection);
+        displaceable.remove(connection);
+        kept.remove(connection);
     }
 }

@@ -61,7 +61,7 @@ final class ServerChecks {
                 isFull ? OUT_OF_CONNECTIONS : "many-connections",
                 server,
                 open + " of its " + limit + " client connections are in use"
-                        + (isFull ? ", so it refuses new clients" : ""),
+                        + (isFull ? ", so it refuses or disconnects new clients" : ""),
                 "Raise --max-connections on all servers, with the heap and the limit on open files, or use fewer"
                         + " clients. See \"Connections\" in docs/operating/requirements.md."));
     }

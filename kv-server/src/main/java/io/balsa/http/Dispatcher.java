@@ -9,6 +9,8 @@ import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpLineException;
@@ -71,12 +73,12 @@ final class Dispatcher {
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }
 
-    /** Sets up a newly accepted connection, or closes it if the server is stopping or cannot even reject its request. */
+    /** Sets up a newly accepted connection, or closes it if the server is stopping or even its reserve is full. */
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
         server.setAcceptor(last.channel().parent());
         Runnable close = () -> {
-            var unused = last.channel().close();
+            var unused = last.close(); // Bypasses Vert.x's handler, which would wait for unsent data.
         };
         ClientBudget budget =
                 stopping ? null : server.budgets().admitOrReserve(last.channel().remoteAddress(), close);
@@ -248,18 +250,27 @@ final class Dispatcher {
         return route;
     }
 
-    /** Rejects a request on a connection above a limit, unless the reserve is meant for it. */
+    /**
+     * Decides about a request on a connection above a limit. Only the Java client is rejected, because it then uses
+     * another server. A proxy would pass on an error or a closed connection, and an {@code EventSource} would give up.
+     */
     private void checkReserve(Exchange exchange) {
         ClientBudget budget = exchange.connection.budget;
         ExceededLimit exceeded = budget.exceededLimit();
         if (exceeded == null) {
             return;
         }
-        if (!exchange.hasRoute() || !routes.mayUseReserve(exchange)) {
+        if (exchange.hasRoute() && routes.hasPriorityInReserve(exchange)) {
+            budget.keepInReserve();
+        } else if (isFromJavaClient(exchange.request().headers())) {
             budget.countRefusal();
             throw new Refused(Problem.tooManyConnections(exceeded));
         }
-        budget.keepInReserve();
+    }
+
+    /** Unlike most HTTP libraries, the Java client does not name itself. It names its cluster after one response. */
+    private static boolean isFromJavaClient(HttpHeaders headers) {
+        return headers.contains("Raft-Cluster") && !headers.contains(HttpHeaderNames.USER_AGENT);
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */

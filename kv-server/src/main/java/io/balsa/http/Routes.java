@@ -173,12 +173,12 @@ public final class Routes {
         precheck.accept(exchange);
     }
 
-    /** Sets which requests are served on a connection above a limit. They must not wait for an event. */
+    /** Sets which requests above a limit are neither rejected nor displaced. They must not wait for an event. */
     public void reserveFor(Predicate<Exchange> requests) {
         reserveUsers = requests;
     }
 
-    boolean mayUseReserve(Exchange exchange) {
+    boolean hasPriorityInReserve(Exchange exchange) {
         return reserveUsers.test(exchange);
     }
 

@@ -15,8 +15,8 @@ final class ClientLimitOptions {
     @Option(
             names = "--max-connections",
             paramLabel = "N",
-            description = "Maximum number of client connections. Probes and operators have a reserve beyond it."
-                    + " Default: 12000 to 20000, as far as the heap and the limit on open files allow")
+            description = "Maximum number of client connections. A reserve beyond it serves single requests."
+                    + " Default: 12000 to 20000, depending on the heap, or fewer if the limit on open files is low")
     private @Nullable Integer totalConnections;
 
     @Option(

@@ -7,6 +7,7 @@ import io.balsa.http.HttpConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ class ClientLimitsTest {
                 open.add(wire);
             }
             try (RawConnection third = new RawConnection(server.port)) {
-                assertThat(third.send(GET).readResponse())
+                String ofJavaClient = GET.replace("Host:", "Raft-Cluster: " + new UUID(0, 1) + "\r\nHost:");
+                assertThat(third.send(ofJavaClient).readResponse())
                         .startsWith("HTTP/1.1 503 ")
                         .contains("--client-connections");
                 assertThat(third.isClosedByServer()).isTrue();

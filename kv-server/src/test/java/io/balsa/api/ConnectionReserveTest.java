@@ -8,6 +8,7 @@ import io.balsa.admission.ConnectionReserve;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,11 +25,14 @@ final class ConnectionReserveTest {
     private final TestServer server =
             new TestServer(HttpConfig.localhost(0).withLimits(2, new ClientLimits(3, 0, 0)), 1);
     private final List<RawConnection> wires = new ArrayList<>();
+    private String clusterHeader = "";
 
     @BeforeEach
     void fill() throws IOException {
         for (int i = 0; i < 2; i++) {
-            assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
+            String response = connect().send(request("GET /v1/kv/a")).readResponse();
+            assertThat(response).startsWith("HTTP/1.1 404 ");
+            clusterHeader = response.replaceFirst("(?si).*(Raft-Cluster: .*?\r\n).*", "$1");
         }
     }
 
@@ -50,18 +54,22 @@ final class ConnectionReserveTest {
         return line + " HTTP/1.1\r\nHost: h\r\n" + String.join("", headers) + "\r\n";
     }
 
+    private String ofJavaClient(String line, String... headers) {
+        return request(line, clusterHeader, String.join("", headers));
+    }
+
     private String metrics() {
         return server.metrics.scrape(null).text();
     }
 
     @Test
-    void everyRouteIsServedToOperatorsOrRefusedAndItsConnectionClosed() throws IOException {
+    void theJavaClientIsServedOnlyOnTheRoutesOfOperators() throws IOException {
         Set<RoutePermission> ofOperators = EnumSet.of(
                 RoutePermission.NOTHING, RoutePermission.VIEW, RoutePermission.BACKUP, RoutePermission.OPERATE);
         assertThat(server.permissions).containsKeys("GET /livez", "GET /v1/watch");
         for (Map.Entry<String, ?> route : server.permissions.entrySet()) {
             RawConnection wire = connect();
-            String response = wire.send(request(route.getKey().replaceAll("\\{.*?}", "1")))
+            String response = wire.send(ofJavaClient(route.getKey().replaceAll("\\{.*?}", "1")))
                     .readResponse();
             boolean isServed = ofOperators.contains(route.getValue())
                     ? !route.getKey().equals("GET /version")
@@ -72,9 +80,38 @@ final class ConnectionReserveTest {
     }
 
     @Test
+    void otherClientsAreServedOneRequestOnEveryRoute() throws IOException {
+        for (String route : server.permissions.keySet()) {
+            String line = route.replaceAll("\\{.*?}", "1");
+            for (String request : List.of(request(line), request(line, clusterHeader, "User-Agent: curl\r\n"))) {
+                assertThat(connect().send(request).readResponse())
+                        .as(request)
+                        .doesNotContain(REFUSED)
+                        .containsIgnoringCase("connection: close");
+            }
+        }
+        assertThat(metrics()).contains("balsa_http_connections 2.0", "balsa_http_connections_refused_total 0.0");
+    }
+
+    @Test
+    void watchesYieldToProbesAndWrites() throws IOException {
+        String watch = request("GET /v1/watch?prefix=w", "Accept: text/event-stream\r\n");
+        for (int i = 0; i < ConnectionReserve.SIZE; i++) {
+            assertThat(connect().send(watch).readResponse()).startsWith("HTTP/1.1 200 ");
+        }
+        assertThat(connect().send(request("GET /livez")).readResponse()).startsWith("HTTP/1.1 200 ");
+        assertThat(metrics()).contains("balsa_http_connections_refused_total 1.0");
+        RawConnection oldest = wires.get(2);
+        await().pollInterval(Duration.ofMillis(1)).until(oldest::isClosedByServer);
+
+        String put = request("PUT /v1/kv/a", "Content-Length: 1\r\n") + "x";
+        assertThat(connect().send(put).readResponse()).startsWith("HTTP/1.1 201 ");
+    }
+
+    @Test
     void refusalNamesTheLimitAndNothingIsApplied() throws IOException {
         RawConnection wire = connect();
-        String put = request("PUT /v1/kv/a", "Content-Length: 1\r\n") + "x";
+        String put = ofJavaClient("PUT /v1/kv/a", "Content-Length: 1\r\n") + "x";
         assertThat(wire.send(put + put).readResponse())
                 .startsWith("HTTP/1.1 503 ")
                 .contains(REFUSED, "limit of 2 connections", "--max-connections", "\"outcome\":\"not_applied\"");
@@ -90,15 +127,17 @@ final class ConnectionReserveTest {
     @Test
     void invalidRequestsAreRefusedLikeOthers() throws IOException {
         for (String line : List.of("GET /v1/kv/a?probe", "GET /unknown", "PATCH /livez")) {
-            assertThat(connect().send(request(line)).readResponse()).contains(REFUSED);
+            assertThat(connect().send(ofJavaClient(line)).readResponse()).contains(REFUSED);
         }
     }
 
     @Test
-    void statusIsServedOnlyToACallerThatWillNotStay() throws IOException {
+    void statusIsServedToTheJavaClientOnlyIfItWillNotStay() throws IOException {
         for (String line : List.of("GET /v1/status", "GET /version")) {
-            assertThat(connect().send(request(line)).readResponse()).contains(REFUSED);
-            assertThat(connect().send(request(line, "Connection: close\r\n")).readResponse())
+            assertThat(connect().send(ofJavaClient(line)).readResponse()).contains(REFUSED);
+            assertThat(connect()
+                            .send(ofJavaClient(line, "Connection: close\r\n"))
+                            .readResponse())
                     .startsWith("HTTP/1.1 200 ");
         }
     }
@@ -131,11 +170,12 @@ final class ConnectionReserveTest {
     @Test
     void aClosedConnectionMakesRoomForAnother() throws IOException {
         for (int i = 0; i < 3; i++) { // Refused connections do not count toward the limit of their address.
-            assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains("this server has reached");
+            assertThat(connect().send(ofJavaClient("GET /v1/kv/a")).readResponse())
+                    .contains("this server has reached");
         }
         wires.get(0).close();
         await().until(() -> metrics().contains("balsa_http_connections 1.0"));
-        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
-        assertThat(connect().send(request("GET /v1/kv/a")).readResponse()).contains(REFUSED);
+        assertThat(connect().send(ofJavaClient("GET /v1/kv/a")).readResponse()).startsWith("HTTP/1.1 404 ");
+        assertThat(connect().send(ofJavaClient("GET /v1/kv/a")).readResponse()).contains(REFUSED);
     }
 }

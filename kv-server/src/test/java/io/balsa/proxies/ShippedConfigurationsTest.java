@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.api.RawConnection;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
 import io.balsa.proxies.ProxyProcess.Setup;
@@ -74,6 +75,30 @@ final class ShippedConfigurationsTest {
         for (int i = 0; i < 6; i++) {
             assertThat(status("GET", proxy + "/v1/kv/k" + i, "")).isEqualTo(200);
             assertThat(status("POST", proxy + "/v1/kv/queue/", "v")).isEqualTo(201);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("shipped")
+    void aFullServerFailsNoRequest(Setup setup) throws Exception {
+        LocalNode node = node("n1");
+        node.start("--max-connections=1", "--client-idle-s=600");
+        node.awaitReady();
+        await().atMost(WAIT_MAX)
+                .until(() -> !open(new RawConnection(node.httpPort))
+                        .send("GET /version HTTP/1.1\r\nHost: h\r\n\r\n")
+                        .readResponse()
+                        .contains("connection: close"));
+        String proxy = proxy(setup, Collections.nCopies(3, node.http));
+
+        HttpRequest watch = request("GET", proxy + "/v1/watch?key=k", "")
+                .header("Accept", "text/event-stream")
+                .build();
+        try (Stream<String> events = http.send(watch, BodyHandlers.ofLines()).body()) {
+            assertThat(status("PUT", proxy + "/v1/kv/k", "news")).isEqualTo(201);
+            assertThat(status("GET", proxy + "/v1/kv/k", "")).isEqualTo(200);
+            assertThat(status("GET", proxy + "/v1/status", "")).isEqualTo(200);
+            assertThat(events.anyMatch(line -> line.contains("news"))).isTrue();
         }
     }
 

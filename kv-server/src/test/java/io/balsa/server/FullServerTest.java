@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,9 +61,8 @@ final class FullServerTest {
     private boolean connect(LocalNode node) throws IOException {
         RawConnection wire = new RawConnection(node.httpPort);
         crowd.add(wire);
-        return wire.send("GET /version HTTP/1.1\r\nHost: h\r\n\r\n")
-                .readResponse()
-                .startsWith("HTTP/1.1 200 ");
+        String response = wire.send("GET /version HTTP/1.1\r\nHost: h\r\n\r\n").readResponse();
+        return !response.toLowerCase(Locale.ROOT).contains("connection: close");
     }
 
     private void fill(LocalNode node) {

@@ -2,13 +2,13 @@ package io.balsa.api.support;
 
 import io.balsa.http.Exchange;
 
-/** Recognizes the requests of probes, monitoring and operators, which a server serves even when it is full. */
+/** Recognizes the requests of probes, monitoring and operators, which have priority at a full server. */
 public final class OperatorRequests {
     private OperatorRequests() {}
 
     public static boolean includes(Exchange exchange) {
         if (isAt(exchange, "/v1/status") || isAt(exchange, "/version")) {
-            // Clients choose a server by these two, and keep the connection. They must not choose a full one.
+            // The Java client chooses a server by these two, and keeps the connection. It must not choose a full one.
             return !exchange.wantsKeepAlive();
         }
         return switch ((RoutePermission) exchange.permission()) {
