@@ -50,13 +50,7 @@ public final class Budgets {
      */
     public @Nullable ClientBudget admit(SocketAddress remote) {
         ClientBudget budget = newBudget(remote);
-        ExceededLimit exceeded = budget.exceededLimit();
-        if (exceeded == null) {
-            return budget;
-        }
-        countRefusal(exceeded);
-        budget.close();
-        return null;
+        return budget.exceededLimit() == null ? budget : refuse(budget);
     }
 
     /**
@@ -66,15 +60,11 @@ public final class Budgets {
      */
     public @Nullable ClientBudget admitOrReserve(SocketAddress remote, Runnable close) {
         ClientBudget budget = newBudget(remote);
-        ExceededLimit exceeded = budget.exceededLimit();
-        Runnable displace = () -> {
-            budget.countRefusal();
-            close.run();
-        };
-        if (exceeded == null || reserve.enter(budget, displace)) {
-            return budget;
-        }
-        countRefusal(exceeded);
+        return budget.exceededLimit() == null || reserve.enter(budget, close) ? budget : refuse(budget);
+    }
+
+    private static @Nullable ClientBudget refuse(ClientBudget budget) {
+        budget.countRefusal();
         budget.close();
         return null;
     }

@@ -26,7 +26,7 @@ public final class ClientBudget {
         budgets.reserve.keep(this);
     }
 
-    /** Records that a connection in the reserve is displaced, or that its request is rejected. */
+    /** Records that a connection above a limit is closed, or that its request is rejected. */
     public void countRefusal() {
         budgets.countRefusal(Objects.requireNonNull(exceeded));
     }

@@ -3,6 +3,7 @@ package io.balsa.admission;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -23,19 +24,20 @@ public final class ConnectionReserve {
 
     /** Adds a connection. Returns false if all connections in the reserve are being kept. */
     boolean enter(ClientBudget connection, Runnable close) {
-        Runnable displace;
+        Runnable displace = () -> {};
         synchronized (this) {
             if (kept.size() >= SIZE) {
                 return false;
             }
-            displace = displaceable.size() + kept.size() < SIZE
-                    ? () -> {}
-                    : displaceable.remove(displaceable.keySet().iterator().next());
-            displaceable.put(connection, close);
+            if (displaceable.size() + kept.size() >= SIZE) {
+                displace = displaceable.remove(displaceable.keySet().iterator().next());
+            }
+            displaceable.put(connection, () -> {
+                connection.countRefusal();
+                close.run();
+            });
         }
-        if (displace != null) {
-            displace.run();
-        }
+        Objects.requireNonNull(displace).run();
         return true;
     }
 

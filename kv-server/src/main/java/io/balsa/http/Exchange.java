@@ -9,7 +9,6 @@ import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpUtil;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -160,11 +159,6 @@ public final class Exchange {
     /** Returns whether the client wants a follower to forward the request instead of redirecting it. */
     public boolean wantsForwarding() {
         return parameters().has(Route.FORWARD) ? parameters().flag(Route.FORWARD) : head().forward();
-    }
-
-    /** Returns whether the client wants to send further requests on this connection. */
-    public boolean wantsKeepAlive() {
-        return HttpUtil.isKeepAlive(request);
     }
 
     public RequestHead head() {

@@ -132,17 +132,6 @@ final class ConnectionReserveTest {
     }
 
     @Test
-    void statusIsServedToTheJavaClientOnlyIfItWillNotStay() throws IOException {
-        for (String line : List.of("GET /v1/status", "GET /version")) {
-            assertThat(connect().send(ofJavaClient(line)).readResponse()).contains(REFUSED);
-            assertThat(connect()
-                            .send(ofJavaClient(line, "Connection: close\r\n"))
-                            .readResponse())
-                    .startsWith("HTTP/1.1 200 ");
-        }
-    }
-
-    @Test
     void silentClientsDisplaceEachOtherButNeitherProbesNorAdmittedClients() throws IOException {
         server.node.hold();
         RawConnection operator = connect().send(request("DELETE /v1/roles/r"));

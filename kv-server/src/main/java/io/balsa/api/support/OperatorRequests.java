@@ -7,12 +7,10 @@ public final class OperatorRequests {
     private OperatorRequests() {}
 
     public static boolean includes(Exchange exchange) {
-        if (isAt(exchange, "/v1/status") || isAt(exchange, "/version")) {
-            // The Java client chooses a server by these two, and keeps the connection. It must not choose a full one.
-            return !exchange.wantsKeepAlive();
-        }
         return switch ((RoutePermission) exchange.permission()) {
-            case NOTHING, VIEW, BACKUP, OPERATE -> true;
+            // The Java client chooses a server by this route, and must not choose a full one.
+            case NOTHING -> !isAt(exchange, "/version");
+            case VIEW, BACKUP, OPERATE -> true;
             default -> isAt(exchange, "/v1/history");
         };
     }
