@@ -249,7 +249,7 @@ test('a leader is killed while the page is open, then another server', async () 
   await isAccessible(page);
   await picture('nobody-leads');
   await page.getByRole('link', { name: 'Keys' }).click();
-  await page.getByText('No leader is available, so this list may be out of date.').waitFor();
+  await page.getByText('This server cannot reach a leader.').waitFor();
   await picture('stale-keys');
   await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await cluster('restart', leader);

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { open } from './browser.js';
 import { put, until, urlOf } from './cluster.js';
 
-/** The polling interval of the keys view. Must match EVERY_MILLIS in keys-view.js. */
-const KEYS_EVERY_MILLIS = 2_000;
+/** The polling interval of the views. Must match EVERY_MILLIS in live.js. */
+const EVERY_MILLIS = 2_000;
 
 /** @param {string} server */
 export async function checkHiddenPage(server) {
@@ -22,9 +22,11 @@ export async function checkHiddenPage(server) {
   const requests = [];
   page.on('request', (request) => requests.push(request.url()));
   await put('rest/1', 'while away');
-  await page.waitForTimeout(KEYS_EVERY_MILLIS + 1_000);
+  await page.waitForTimeout(EVERY_MILLIS + 1_000);
   assert.deepEqual(requests, []);
+  await page.locator('.view.outdated').waitFor(); // The user sees this data first after returning to the page.
   await look(false);
+  await page.locator('.view:not(.outdated)').waitFor();
   await page.locator('.feed li', { hasText: 'while away' }).waitFor();
   assert.equal(await watches(), '1');
   await close();

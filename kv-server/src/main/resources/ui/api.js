@@ -73,27 +73,14 @@ export async function send(path, parameters, request) {
  * @returns {Promise<T>}
  */
 export async function get(path, parameters = {}) {
-  const response = await send(path, parameters, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) });
-  return parse(await response.text());
+  return bodyOf(await send(path, parameters, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) }));
 }
 
-/**
- * Like {@link get}, but if the status is 503 or higher, for example because no leader is available, retries the request as a
- * stale read of this server's local state.
- *
- * @param {string} path
- * @param {Parameters} parameters
- * @returns {Promise<{ body: any, isStale: boolean }>}
- */
-export async function getEvenIfStale(path, parameters) {
-  try {
-    return { body: await get(path, parameters), isStale: false };
-  } catch (failure) {
-    if (failure instanceof Refused && failure.status >= 503) {
-      return { body: await get(path, { ...parameters, consistency: 'stale' }), isStale: true };
-    }
-    throw failure;
-  }
+/** @param {Response} response */
+async function bodyOf(response) {
+  return parse(await response.text().catch(() => {
+    throw new Silent('the server is not responding');
+  }));
 }
 
 /**
@@ -111,6 +98,5 @@ export async function write(method, parameters, headers, body) {
   // content type without a CORS preflight, so the server accepts the request as same-origin even if a proxy changes the Host
   // header.
   const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
-  const response = await send('v1/kv', { ...parameters, forward: true, method }, request);
-  return parse(await response.text());
+  return bodyOf(await send('v1/kv', { ...parameters, forward: true, method }, request));
 }

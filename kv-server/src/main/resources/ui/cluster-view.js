@@ -1,6 +1,6 @@
 /** The Cluster view: the leader, cluster health, server states, operation rates and election history. */
 
-import { Refused, Silent, get } from './api.js';
+import { Silent, get } from './api.js';
 import { curve } from './curve.js';
 import { el, fill, text } from './dom.js';
 import { electionList } from './elections.js';
@@ -8,11 +8,9 @@ import { findingList } from './findings.js';
 import { duration, number, time } from './format.js';
 import { healthOf } from './health.js';
 import { OperationHistory } from './operations.js';
-import { repeat } from './repeat.js';
 import { serverTable } from './servers.js';
 import { setTitle } from './title.js';
 
-const EVERY_MILLIS = 2_000;
 /**
  * How often the election history is reloaded while the term is unchanged. Reloading is needed because details of an election can
  * arrive late, for example from a server that was down.
@@ -23,45 +21,41 @@ const ELECTIONS_EVERY_MILLIS = 10_000;
 const history = new OperationHistory();
 
 /**
- * @param {Element} root
+ * @param {import('./live.js').Live} live
  * @param {Access} access
  */
-export function clusterView(root, access) {
-  return access.cluster === null ? leaderAlone(root) : wholeCluster(root);
+export function clusterView(live, access) {
+  return access.cluster === null ? leaderAlone(live) : wholeCluster(live);
 }
 
 /**
  * Shows only the leader, for users without permission to view cluster details.
  *
- * @param {Element} root
+ * @param {import('./live.js').Live} live
  */
-function leaderAlone(root) {
-  const headline = headlineOf();
-  fill(root, headline.node);
-  return repeat(EVERY_MILLIS, async () => {
-    try {
-      /** @type {Status} */
-      const { leader, term } = await get('v1/status');
-      headline.update({
-        tone: leader ? 'risk' : 'down',
-        title: leader ? `${leader} is the leader` : 'No leader',
-        detail: 'Health could not be checked. You do not have permission to view cluster details.',
-        advice: 'Ask an operator for a role with the “view” cluster permission.',
-      }, `term ${term}`);
-    } catch (failure) {
-      headline.fail(failure);
-    }
-  }, () => headline.fail(new Silent()));
+function leaderAlone(live) {
+  const headline = headlineOf('');
+  fill(live.root, headline.node);
+  live.start(async () => {
+    /** @type {Status} */
+    const { leader, term } = await get('v1/status');
+    headline.update({
+      tone: leader ? 'risk' : 'down',
+      title: leader ? `${leader} is the leader` : 'No leader',
+      detail: 'Health could not be checked. You do not have permission to view cluster details.',
+      advice: 'Ask an operator for a role with the “view” cluster permission.',
+    }, `term ${term}`);
+  }, headline.outdated);
 }
 
-/** @param {Element} root */
-function wholeCluster(root) {
-  const headline = headlineOf();
+/** @param {import('./live.js').Live} live */
+function wholeCluster(live) {
+  const headline = headlineOf('Use the links in the table to open the dashboard of another server.');
   const servers = serverTable();
   const operations = operationFigures();
-  const elections = electionList();
+  const elections = electionList(live);
   fill(
-    root,
+    live.root,
     headline.node,
     section('Servers', el('div', { class: 'wide' }, servers.node)),
     section('Operations', operations.node),
@@ -77,10 +71,11 @@ function wholeCluster(root) {
     history.add(reports.servers, now);
     servers.update(cluster, reports, status.id);
     operations.update();
+    elections.update(cluster);
     const health = healthOf(cluster);
     headline.update(health, sinceWhen(cluster));
     if (cluster.term !== electionsTerm || now - electionsAt > ELECTIONS_EVERY_MILLIS) {
-      await elections.load(cluster);
+      await elections.load();
       electionsTerm = cluster.term;
       electionsAt = now;
       headline.update(health, sinceWhen(cluster));
@@ -97,13 +92,7 @@ function wholeCluster(root) {
     return `since ${time(since)} (${duration(Date.now() - since.getTime())} ago), in term ${cluster.term}`;
   }
 
-  return repeat(EVERY_MILLIS, async () => {
-    try {
-      await load();
-    } catch (failure) {
-      headline.fail(failure);
-    }
-  }, () => headline.fail(new Silent()));
+  live.start(load, headline.outdated);
 }
 
 /**
@@ -115,7 +104,8 @@ function section(title, content) {
   return el('section', { 'aria-labelledby': id }, el('h2', { id }, title), content);
 }
 
-function headlineOf() {
+/** @param {string} adviceOnFailure */
+function headlineOf(adviceOnFailure) {
   const title = el('h1', { 'aria-live': 'polite' }, 'Loading cluster status…');
   const since = el('p', { class: 'since' });
   const detail = el('p', { class: 'detail', 'aria-live': 'polite' });
@@ -137,21 +127,16 @@ function headlineOf() {
       text(advice, health.advice ?? '');
       findings.update(health.findings ?? []);
     },
-    /** @param {unknown} failure */
-    fail(failure) {
-      if (failure instanceof Silent) {
+    /** @param {Error | null} failure null if polling has only paused */
+    outdated(failure) {
+      setTitle(failure instanceof Silent ? 'No response' : 'Cluster');
+      if (failure) {
         node.dataset.tone = 'down';
-        setTitle('No response');
-        text(title, 'This server is not responding');
+        text(title, failure instanceof Silent ? 'This server is not responding' : 'Cluster status unknown');
         text(since, '');
-        text(detail, 'The data shown may be outdated. Retrying automatically.');
-        text(advice, 'Use the links in the table to open the dashboard of another server.');
+        text(detail, '');
+        text(advice, adviceOnFailure);
         findings.update([]);
-      } else if (failure instanceof Refused && failure.status !== 401) {
-        node.dataset.tone = 'risk';
-        text(detail, `Health could not be checked: ${failure.message}.`);
-      } else if (!(failure instanceof Refused)) {
-        throw failure;
       }
     },
   };

@@ -3,43 +3,51 @@
 import { Refused, Silent, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { duration, list, millis, time } from './format.js';
+import { currentText } from './live.js';
 
 const STEPS = [8, 100, 1000];
 
 /** @typedef {{ election: Election, ledMillis: number | null, isNow: boolean, isPreVote: boolean }} Item */
 
-export function electionList() {
+/** @param {import('./live.js').Live} live */
+export function electionList(live) {
   const items = el('ol', { class: 'timeline' });
   const missing = el('p', { class: 'note' });
   const more = el('button', { type: 'button', class: 'quiet', hidden: true, onclick: () => {
     step = Math.min(step + 1, STEPS.length - 1);
-    void load(/** @type {Cluster} */ (now));
+    void live.run(load);
   } }, 'Show earlier elections');
   let step = 0;
   /** @type {Cluster | undefined} */
   let now;
-  /** @type {Election | undefined} */
-  let latest;
+  /** @type {Election[]} */
+  let elections = [];
 
-  /** @param {Cluster} cluster the current state */
-  async function load(cluster) {
-    now = cluster;
+  async function load() {
     const limit = STEPS[step] ?? 1000;
     /** @type {{ elections: Election[], unreachable: Unreachable[] }} */
     const answer = await get('v1/cluster/elections', { limit });
-    latest = answer.elections.find((election) => election.leader !== null); // Skips elections without a winner, such as failed pre-votes.
+    elections = answer.elections;
     more.hidden = answer.elections.length < limit || step === STEPS.length - 1;
     const silent = answer.unreachable.map((server) => server.node);
     text(missing, silent.length > 0 ? `This history may be incomplete because ${list(silent)} did not respond.` : '');
-    rows(items, withTimes(answer.elections, cluster), (item) => String(item.election.term), electionItem);
+    update(/** @type {Cluster} */ (now));
   }
 
-  return { node: el('div', {}, items, missing, more), load, latest: () => latest };
+  /** @param {Cluster} cluster the current state, which determines whether the latest winner is still the leader */
+  function update(cluster) {
+    now = cluster;
+    rows(items, withTimes(elections, cluster), (item) => String(item.election.term), electionItem);
+  }
+
+  /** Skips elections without a winner, such as failed pre-votes. */
+  const latest = () => elections.find((election) => election.leader !== null);
+  return { node: el('div', {}, items, missing, more), load, update, latest };
 }
 
 /**
  * Computes how long each election's winner remained the leader. That period ends with the leader's last message before the next
- * election, or at the current time if no election has followed.
+ * election, or at the current time if it is still the leader.
  *
  * @param {Election[]} elections sorted newest first
  * @param {Cluster} cluster
@@ -47,7 +55,7 @@ export function electionList() {
  */
 function withTimes(elections, cluster) {
   /** @type {number | null} */
-  let until = Date.now();
+  let until = cluster.leader === null ? null : Date.now();
   return elections.map((election) => {
     if (election.leader === null && election.term > cluster.term) {
       return { election, ledMillis: null, isNow: false, isPreVote: true }; // A pre-vote starts no term and deposes no leader.
@@ -81,7 +89,11 @@ function electionItem(first) {
       when.title = election.at;
       text(when, time(new Date(election.at)));
       text(who, election.leader ?? (isPreVote ? 'Pre-vote only' : 'No winner'));
-      text(led, isPreVote ? 'no new term has started' : isNow ? 'current leader' : ledMillis === null ? '' : `leader for ${duration(ledMillis)}`);
+      if (isNow) {
+        currentText(led, 'current leader', 'last known leader');
+      } else {
+        text(led, isPreVote ? 'no new term has started' : ledMillis === null ? '' : `leader for ${duration(ledMillis)}`);
+      }
       text(gap, election.leaderlessMillis === null ? '' : `${millis(election.leaderlessMillis)} without a leader`);
       text(story, election.leaderlessMillis === null ? election.explanation : election.explanation.replace(/; \d+ ms without a leader\.$/, '.'));
     },

@@ -1,6 +1,6 @@
 /** The detail pane of one key: its value, metadata and actions. */
 
-import { Refused, Silent } from './api.js';
+import { Refused } from './api.js';
 import { el, fill } from './dom.js';
 import { bytes, keyName, number } from './format.js';
 import { keyEditor } from './key-editor.js';
@@ -11,43 +11,61 @@ import { showValue, sizeOf, whyNotEdited } from './value.js';
 import { read, remove } from './writing.js';
 
 /**
+ * @param {import('./live.js').Live} live
  * @param {string} key
  * @param {Access} access
  * @param {() => void} close
  */
-export function keyDetail(key, access, close) {
+export function keyDetail(live, key, access, close) {
   /** @type {KeyValue | null | undefined} undefined until the key has been read, and null if the key does not exist */
   let item;
   /** @type {ReturnType<typeof keyEditor> | null} */
   let editor = null;
   const content = el('div');
-  const versions = new KeyVersions(key, may(access, 'write', key), refresh);
+  const versions = new KeyVersions(live, key, may(access, 'write', key));
   const title = el('h2', { tabindex: -1 }, keyName(key));
   const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content, versions.node);
 
-  /** Reloads the key, without closing an open editor. */
-  async function refresh() {
+  /**
+   * Reloads the key, without closing an open editor.
+   *
+   * @param {import('./live.js').Reader} reader
+   * @returns {Promise<number | null>} the key's revision, 0 if it does not exist, or null if the server rejects the request
+   */
+  async function load(reader) {
     try {
-      const now = await readAnyhow(key);
+      const now = await read(key, reader);
       if (editor) {
-        editor.changed(now.item);
-      } else if (item === undefined || now.item?.modRevision !== item?.modRevision) {
-        item = now.item;
-        show(now.isStale);
+        editor.changed(now);
+      } else if (item === undefined || now?.modRevision !== item?.modRevision) {
+        item = now;
+        show();
       }
-      versions.refresh(now.item?.modRevision ?? 0);
+      return now?.modRevision ?? 0;
     } catch (failure) {
-      if (!(failure instanceof Refused || failure instanceof Silent)) {
-        throw failure;
+      // A forbidden or invalid key concerns only this pane. It then shows no data, so the rest of the view is still current.
+      const isRejected = !editor && failure instanceof Refused && failure.status < 500 && failure.status !== 429;
+      if (isRejected || item === undefined) {
+        item = undefined;
+        fill(content, el('p', { role: 'alert' }, `Could not load the key: ${/** @type {Error} */ (failure).message}.`));
+        versions.node.hidden = true;
       }
-      if (item === undefined) {
-        fill(content, el('p', { role: 'alert' }, `Could not load the key: ${failure.message}.`));
+      if (isRejected) {
+        return null;
       }
+      throw failure;
     }
   }
 
-  /** @param {boolean} isStale */
-  function show(isStale) {
+  /** Shows the key without waiting for a poll. The next poll loads its versions. */
+  async function reload() {
+    item = undefined;
+    await live.run(load);
+    live.poll();
+  }
+
+  function show() {
+    versions.node.hidden = false;
     if (!item) {
       fill(content, el('p', {}, 'This key does not exist.'), may(access, 'write', key) && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create key'));
       return;
@@ -55,14 +73,13 @@ export function keyDetail(key, access, close) {
     const value = el('div');
     showValue(value, item);
     const actions = may(access, 'write', key) ? actionBar(item, edit, removeIt) : el('p', { class: 'note' }, 'You have read-only access to this key.');
-    fill(content, isStale && el('p', { class: 'notice' }, 'No leader is available, so this value may be out of date.'), value, facts(item), actions);
+    fill(content, value, facts(item), actions);
   }
 
   /** @param {KeyValue} shown */
   async function removeIt(shown) {
     const result = await remove(shown);
-    item = undefined;
-    await refresh();
+    await reload();
     if (result.is !== 'done') {
       const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
       content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The key may or may not have been deleted: ' : 'Not deleted: '), `${why}.`));
@@ -73,17 +90,24 @@ export function keyDetail(key, access, close) {
     editor = keyEditor(key, item ?? null, () => {
       forgetEdits();
       editor = null;
-      versions.node.hidden = false;
-      item = undefined;
-      void refresh().then(() => title.focus());
+      void reload().then(() => title.focus());
     });
     fill(content, editor.node);
     versions.node.hidden = true;
     editor.focus();
   }
 
-  void refresh().then(() => title.focus());
-  return { node, refresh };
+  void reload().then(() => title.focus());
+  return {
+    node,
+    /** @param {import('./live.js').Reader} reader */
+    async refresh(reader) {
+      const revision = await load(reader);
+      if (revision !== null) {
+        await versions.refresh(reader, revision);
+      }
+    },
+  };
 }
 
 /**
@@ -107,18 +131,6 @@ function actionBar(item, edit, removeIt) {
   );
   offer();
   return bar;
-}
-
-/** @param {string} key */
-async function readAnyhow(key) {
-  try {
-    return { item: await read(key), isStale: false };
-  } catch (failure) {
-    if (failure instanceof Refused && failure.status >= 503) {
-      return { item: await read(key, true), isStale: true };
-    }
-    throw failure;
-  }
 }
 
 /** @param {KeyValue} item */

@@ -1,6 +1,5 @@
 /** Lists the keys under a prefix: folders first, then keys with a preview of their values. */
 
-import { Refused, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { keyName } from './format.js';
 import { here, linkTo } from './place.js';
@@ -12,25 +11,28 @@ const FLASH_MILLIS = 1_500;
 /** @typedef {{ key: string, item: KeyValue | null }} Entry a key, or a folder if `item` is null */
 /** @typedef {{ pages: number, top: number }} Position the page count and scroll offset that the Back button restores */
 
-/** @param {string} prefix */
-export function keyList(prefix) {
+/**
+ * @param {import('./live.js').Live} live
+ * @param {string} prefix
+ */
+export function keyList(live, prefix) {
   /** @type {Position | null} */
   let returnTo = history.state;
   const items = el('ul', { class: 'keys', onclick: () => history.replaceState({ pages, top: scrollY }, '') });
   const note = el('p', { class: 'note' });
   const more = el('button', { type: 'button', class: 'quiet', hidden: true, onclick: () => {
     pages++;
-    void load();
+    void live.run(load);
   } }, 'Show more');
   let pages = returnTo?.pages ?? 1;
 
-  /** @param {boolean} [stale] */
-  async function read(stale) {
+  /** @param {import('./live.js').Reader} reader */
+  async function read(reader) {
     /** @type {KeyPage} */
     const all = { items: [], folders: [], more: true, revision: 0 };
     for (let page = 0; page < pages && all.more; page++) {
       /** @type {KeyPage} */
-      const next = await get('v1/kv', { prefix, delimiter: '/', limit: PAGE, cursor: all.cursor, consistency: stale ? 'stale' : null });
+      const next = await reader.get('v1/kv', { prefix, delimiter: '/', limit: PAGE, cursor: all.cursor });
       all.items.push(...next.items);
       all.folders.push(...next.folders);
       Object.assign(all, { more: next.more, cursor: next.cursor, revision: next.revision });
@@ -38,23 +40,14 @@ export function keyList(prefix) {
     return all;
   }
 
-  async function load() {
-    let isStale = false;
-    const page = await read().catch((failure) => {
-      if (failure instanceof Refused && failure.status >= 503) {
-        isStale = true;
-        return read(true);
-      }
-      throw failure;
-    });
+  /** @param {import('./live.js').Reader} reader */
+  async function load(reader) {
+    const page = await read(reader);
     const folders = page.folders.map((key) => ({ key, item: null }));
     rows(items, [...folders, ...page.items.map((item) => ({ key: item.key, item }))], (entry) => `${entry.item ? 'k' : 'f'}${entry.key}`, (entry) => row(entry, prefix));
     more.hidden = !page.more;
     const isEmpty = page.folders.length + page.items.length === 0;
-    note.className = isStale ? 'notice' : 'note';
-    fill(note, isStale
-      ? 'No leader is available, so this list may be out of date.'
-      : isEmpty && (prefix ? `No keys start with “${keyName(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
+    fill(note, isEmpty && (prefix ? `No keys start with “${keyName(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
     if (returnTo && items.isConnected) {
       scrollTo({ top: returnTo.top });
       returnTo = null;

@@ -1,6 +1,5 @@
 /** The versions of one key, loaded page by page. */
 
-import { Refused, Silent, get } from './api.js';
 import { el, fill, rows } from './dom.js';
 import { number } from './format.js';
 import { versionRow } from './version-row.js';
@@ -12,6 +11,8 @@ const PAGE_SIZE = 20;
  */
 const RELOADS_FOR_TIME = 5;
 
+/** @typedef {import('./live.js').Reader} Reader */
+
 export class KeyVersions {
   node = el('div', { class: 'versions' });
 
@@ -19,37 +20,35 @@ export class KeyVersions {
   #outcome = el('div');
   #list = el('ol');
   #footer = el('div');
+  #live;
   #key;
   #mayWrite;
-  #reloadKey;
   /** @type {VersionPage | null} all loaded pages, merged into one */
   #loaded = null;
   /** @type {number | null} the key's revision when the versions were loaded, or null if they must be reloaded */
   #loadedAt = null;
   /** @type {boolean | null} whether history is on, or null if this is not known yet */
   #isEnabled = null;
-  #keyRevision = 0;
   #reloadsLeft = 0;
   #pending = Promise.resolve();
-  #waiting = 0;
 
   /**
+   * @param {import('./live.js').Live} live
    * @param {string} key
    * @param {boolean} mayWrite
-   * @param {() => Promise<void>} reloadKey called after an attempt to restore a version
    */
-  constructor(key, mayWrite, reloadKey) {
+  constructor(live, key, mayWrite) {
+    this.#live = live;
     this.#key = key;
     this.#mayWrite = mayWrite;
-    this.#reloadKey = reloadKey;
   }
 
-  /** @param {number} modRevision the key's current revision, or 0 if it does not exist */
-  refresh(modRevision) {
-    this.#keyRevision = modRevision;
-    if (this.#waiting < 2) {
-      this.#enqueue(() => this.#loadNewest());
-    }
+  /**
+   * @param {Reader} reader
+   * @param {number} modRevision the key's current revision, or 0 if it does not exist
+   */
+  refresh(reader, modRevision) {
+    return this.#enqueue(() => this.#loadNewest(reader, modRevision));
   }
 
   /**
@@ -58,19 +57,19 @@ export class KeyVersions {
    * @param {() => Promise<void>} load
    */
   #enqueue(load) {
-    this.#waiting++;
-    this.#pending = this.#pending.then(load).catch((failure) => {
-      if (!(failure instanceof Refused || failure instanceof Silent)) {
-        throw failure;
-      }
+    const done = this.#pending.then(load);
+    this.#pending = done.catch(() => {
       this.#loaded = this.#loadedAt = null;
-      fill(this.#footer, el('p', { class: 'note' }, `Could not load the versions: ${failure.message}.`));
-    }).finally(() => this.#waiting--);
+    });
+    return done;
   }
 
-  async #loadNewest() {
-    const modRevision = this.#keyRevision;
-    const { enabled } = /** @type {{ enabled: boolean }} */ (await get('v1/history'));
+  /**
+   * @param {Reader} reader
+   * @param {number} modRevision
+   */
+  async #loadNewest(reader, modRevision) {
+    const { enabled } = /** @type {{ enabled: boolean }} */ (await reader.get('v1/history'));
     if (enabled !== this.#isEnabled) {
       this.#isEnabled = enabled;
       this.#loaded = this.#loadedAt = null;
@@ -80,25 +79,27 @@ export class KeyVersions {
     const lacksTime = this.#reloadsLeft > 0 && this.#loaded?.items[0]?.time === undefined;
     if (enabled && (isChanged || lacksTime)) {
       this.#reloadsLeft = isChanged ? RELOADS_FOR_TIME : this.#reloadsLeft - 1;
-      this.#show(withOlder(await this.#fetchPage(null), this.#loaded));
-      this.#loadedAt = modRevision;
+      this.#show(withOlder(await this.#fetchPage(reader, null), this.#loaded));
+      this.#loadedAt = reader.isStale ? null : modRevision;
     }
   }
 
-  async #loadOlder() {
+  /** @param {Reader} reader */
+  async #loadOlder(reader) {
     const loaded = this.#loaded;
     if (loaded?.cursor) {
-      const page = await this.#fetchPage(loaded.cursor);
+      const page = await this.#fetchPage(reader, loaded.cursor);
       this.#show({ ...page, items: [...loaded.items, ...page.items] });
     }
   }
 
   /**
+   * @param {Reader} reader
    * @param {string | null} cursor
    * @returns {Promise<VersionPage>}
    */
-  #fetchPage(cursor) {
-    return get('v1/versions', { key: this.#key, limit: PAGE_SIZE, cursor });
+  #fetchPage(reader, cursor) {
+    return reader.get('v1/versions', { key: this.#key, limit: PAGE_SIZE, cursor });
   }
 
   /** @param {VersionPage} page */
@@ -108,7 +109,7 @@ export class KeyVersions {
     const current = newest?.type === 'put' ? newest : null;
     const contexts = page.items.map((version, i) => ({ version, older: page.items[i + 1], current }));
     rows(this.#list, contexts, ({ version }) => String(version.revision), (context) => versionRow(context, this.#mayWrite, (message) => this.#finished(message)));
-    const more = el('button', { type: 'button', class: 'quiet', onclick: () => this.#enqueue(() => this.#loadOlder()) }, 'Show older versions');
+    const more = el('button', { type: 'button', class: 'quiet', onclick: () => this.#live.run((reader) => this.#enqueue(() => this.#loadOlder(reader))) }, 'Show older versions');
     fill(this.#footer, page.more ? more : startNote(page));
   }
 
@@ -117,7 +118,7 @@ export class KeyVersions {
     fill(this.#outcome, message);
     this.#heading.focus();
     this.#loadedAt = null;
-    void this.#reloadKey();
+    this.#live.poll();
   }
 }
 

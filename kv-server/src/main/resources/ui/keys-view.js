@@ -1,62 +1,41 @@
 /** The Keys view: browsing, reading and editing keys, with a live feed of changes. */
 
-import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
 import { feed } from './feed.js';
 import { keyName } from './format.js';
 import { keyDetail } from './key-detail.js';
 import { keyList } from './key-list.js';
 import { here, linkTo } from './place.js';
-import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-/**
- * The polling interval. Polling keeps the view current even if the watch is disconnected or the user lacks permission to watch.
- */
-const EVERY_MILLIS = 2_000;
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
 
 /**
- * @param {Element} root
+ * @param {import('./live.js').Live} live
  * @param {Access} access
  */
-export function keysView(root, access) {
+export function keysView(live, access) {
   const prefix = prefixNow();
   const isVisible = may(access, 'read', prefix);
-  const list = isVisible ? keyList(prefix) : null;
-  const problem = el('p', { class: 'notice', role: 'alert', hidden: true });
-  const pane = openKey(access, prefix);
+  const list = isVisible ? keyList(live, prefix) : null;
+  const pane = openKey(live, access, prefix);
   const panes = el('div', { class: 'panes' }, list?.node ?? granted(access, prefix), pane.node);
 
-  const loop = repeat(EVERY_MILLIS, async () => {
-    try {
-      await Promise.all([list?.load(), pane.refresh()]);
-      problem.hidden = true;
-    } catch (failure) {
-      if (!(failure instanceof Refused || failure instanceof Silent)) {
-        throw failure;
-      }
-      fill(problem, `Could not load the keys: ${failure.message}. Retrying automatically.`);
-      problem.hidden = false;
-    }
-  }, () => {
-    fill(problem, 'Waiting for the server. The keys shown may be outdated.');
-    problem.hidden = false;
-  });
   let timer = 0;
   const watch = isVisible && feed(prefix, () => {
     timer ||= setTimeout(() => {
       timer = 0;
-      loop.now();
+      live.poll();
     }, SOON_MILLIS);
   });
-  fill(root, el('h1', { class: 'unseen' }, 'Keys'), searchForm(prefix), crumbs(prefix), problem, panes, watch && watch.node);
+  fill(live.root, el('h1', { class: 'unseen' }, 'Keys'), searchForm(prefix), crumbs(prefix), panes, watch && watch.node);
   pane.follow();
+  // Polling keeps the view current even if the watch is disconnected or the user lacks permission to watch.
+  live.start((reader) => Promise.all([list?.load(reader), pane.refresh(reader)]));
   return {
     stop: () => {
       clearTimeout(timer);
-      loop.stop();
       if (watch) {
         watch.stop();
       }
@@ -70,7 +49,7 @@ export function keysView(root, access) {
       const isSameList = here().view === 'keys' && prefixNow() === prefix;
       if (isSameList) {
         pane.follow();
-        loop.now(); // Refreshes the list, which highlights the open key.
+        live.poll(); // Refreshes the list, which highlights the open key.
       }
       return isSameList;
     },
@@ -84,10 +63,11 @@ function prefixNow() {
 /**
  * Creates the pane next to the list, which shows the key that the URL selects.
  *
+ * @param {import('./live.js').Live} live
  * @param {Access} access
  * @param {string} prefix
  */
-function openKey(access, prefix) {
+function openKey(live, access, prefix) {
   const node = el('div', { class: 'pane', hidden: true });
   /** @type {string | null} */
   let key = null;
@@ -101,11 +81,11 @@ function openKey(access, prefix) {
   return {
     node,
     close,
-    refresh: async () => detail?.refresh(),
+    refresh: (/** @type {import('./live.js').Reader} */ reader) => detail?.refresh(reader),
     follow() {
       const left = key;
       key = here().parameters.get('key') ?? null;
-      detail = key ? keyDetail(key, access, close) : null;
+      detail = key ? keyDetail(live, key, access, close) : null;
       fill(node, detail && detail.node);
       node.hidden = !detail;
       if (!detail && left !== null) {

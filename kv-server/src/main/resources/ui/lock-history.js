@@ -1,12 +1,10 @@
 /** A lock's recent holders as a timeline, the latest first. */
 
-import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { duration, keyName, line, time } from './format.js';
+import { currentText } from './live.js';
 import { linkTo } from './place.js';
-import { repeat } from './repeat.js';
 
-const EVERY_MILLIS = 2_000;
 const FAILURES = new Map([
   ['failed', 'failed'],
   ['check_failed', 'failed its health check'],
@@ -15,40 +13,28 @@ const FAILURES = new Map([
 ]);
 
 /**
- * @param {Element} root
+ * @param {import('./live.js').Live} live
  * @param {string} name
  */
-export function lockHistoryView(root, name) {
-  const note = el('p', { class: 'note' }, 'Loading…');
+export function lockHistoryView(live, name) {
+  const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
   const items = el('ol', { class: 'timeline' });
-  fill(root, el('section', { class: 'lock-history' }, el('a', { href: linkTo('locks') }, 'All locks'), el('h1', {}, `Holders of ${keyName(name)}`), note, items));
+  fill(live.root, el('section', { class: 'lock-history' }, el('a', { href: linkTo('locks') }, 'All locks'), el('h1', {}, `Holders of ${keyName(name)}`), note, items));
 
-  const loop = repeat(EVERY_MILLIS, async () => {
-    try {
-      /** @type {{ body: LockHistory, isStale: boolean }} */
-      const { body, isStale } = await getEvenIfStale('v1/lock-history', { name });
-      rows(items, body.holders, (hold) => `${hold.fence} ${isStale}`, () => holdRow(isStale));
-      text(note, [
-        isStale && 'No leader is available, so this list may be out of date.',
-        body.holders.length === 0 && 'No holder is recorded.',
-        `The history of ${body.server} is complete since ${time(new Date(body.completeSince))}. Other servers may know earlier holders.`,
-        `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`,
-      ].filter(Boolean).join(' '));
-    } catch (failure) {
-      if (!(failure instanceof Refused || failure instanceof Silent)) {
-        throw failure;
-      }
-      text(note, `Could not load the history: ${failure.message}. Retrying automatically.`);
-    }
-  }, () => text(note, 'Waiting for the server. The holders shown may be outdated.'));
-  return { stop: loop.stop };
+  live.start(async (reader) => {
+    /** @type {LockHistory} */
+    const { holders, server, completeSince } = await reader.get('v1/lock-history', { name });
+    rows(items, holders, (hold) => String(hold.fence), holdRow);
+    text(note, [
+      holders.length === 0 && 'No holder is recorded.',
+      `The history of ${server} is complete since ${time(new Date(completeSince))}. Other servers may know earlier holders.`,
+      `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`,
+    ].filter(Boolean).join(' '));
+  });
 }
 
-/**
- * @param {boolean} isStale
- * @returns {import('./dom.js').Row<Hold>}
- */
-function holdRow(isStale) {
+/** @returns {import('./dom.js').Row<Hold>} */
+function holdRow() {
   const holder = el('strong', { class: 'holder' });
   const state = el('span', { class: 'state' });
   const details = el('p');
@@ -60,7 +46,11 @@ function holdRow(isStale) {
       node.classList.toggle('current', hold.state === 'held');
       node.classList.toggle('lost', hold.state === 'expired' || hold.state === 'revoked' || FAILURES.has(hold.reportedCause ?? ''));
       text(holder, hold.value ? line(hold.value) : 'No holder value');
-      text(state, isStale && hold.state === 'held' ? 'last known holder' : stateOf(hold));
+      if (hold.state === 'held') {
+        currentText(state, 'current holder', 'last known holder');
+      } else {
+        text(state, endOf(hold));
+      }
       text(reason, reasonOf(hold));
       reason.toggleAttribute('hidden', reasonOf(hold) === '');
       text(details, `${periodOf(hold)}; fencing token ${hold.fence}${hold.user === null ? '' : `; user ${hold.user}`}`);
@@ -69,9 +59,8 @@ function holdRow(isStale) {
 }
 
 /** @param {Hold} hold */
-function stateOf({ state, user, endedBy }) {
+function endOf({ state, user, endedBy }) {
   switch (state) {
-    case 'held': return 'current holder';
     case 'expired': return 'expired: not renewed in time';
     case 'unknown': return 'ended: this server did not see how';
     case 'abandoned': return 'abandoned: the client had disconnected or lost its permission';

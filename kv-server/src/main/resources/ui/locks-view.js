@@ -3,51 +3,38 @@
  * so they appear here too.
  */
 
-import { Refused, Silent, getEvenIfStale } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { counted, duration, keyName, line, list } from './format.js';
+import { currentText } from './live.js';
 import { lockHistoryView } from './lock-history.js';
 import { here, linkTo } from './place.js';
-import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
 
-const EVERY_MILLIS = 2_000;
 const PREFIXES_MAX = 16;
 
 /**
- * @param {Element} root
+ * @param {import('./live.js').Live} live
  * @param {Access} access
  */
-export function locksView(root, access) {
+export function locksView(live, access) {
   const name = here().parameters.get('name');
   if (name) {
-    return lockHistoryView(root, name);
+    lockHistoryView(live, name);
+    return;
   }
   const prefix = here().parameters.get('prefix') ?? '';
   const items = el('ul', { class: 'locks' });
-  const note = el('p', { class: 'note' }, 'Loading…');
-  fill(root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, items);
+  const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
+  fill(live.root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, items);
   const asked = may(access, 'read', prefix) || may(access, 'lock', prefix) ? [prefix] : prefixesWith(access, ['read', 'lock']).filter((one) => one.startsWith(prefix)).slice(0, PREFIXES_MAX);
 
-  const loop = repeat(EVERY_MILLIS, async () => {
-    try {
-      const pages = await Promise.all(asked.map((one) => locksBelow(one)));
-      const locks = pages.flatMap((page) => page.items);
-      rows(items, locks, (lock) => lock.name, lockRow);
-      fill(note, words(locks, pages.some((page) => page.more), prefix, asked));
-    } catch (failure) {
-      if (!(failure instanceof Refused || failure instanceof Silent)) {
-        throw failure;
-      }
-      fill(note, `Could not load the locks: ${failure.message}. Retrying automatically.`);
-    }
-  }, () => fill(note, 'Waiting for the server. The locks shown may be outdated.'));
-  return { stop: loop.stop };
-}
-
-/** @param {string} prefix */
-async function locksBelow(prefix) {
-  return /** @type {LockPage} */ ((await getEvenIfStale('v1/locks', { prefix, queue: true })).body);
+  live.start(async (reader) => {
+    /** @type {LockPage[]} */
+    const pages = await Promise.all(asked.map((one) => reader.get('v1/locks', { prefix: one, queue: true })));
+    const locks = pages.flatMap((page) => page.items);
+    rows(items, locks, (lock) => lock.name, lockRow);
+    currentText(note, words(locks, pages.some((page) => page.more), prefix, asked), locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
+  });
 }
 
 /**
@@ -84,7 +71,8 @@ function lockRow() {
       text(name, keyName(lock.name));
       history.href = linkTo('locks', { name: lock.name });
       text(holder, lock.value ? line(lock.value) : 'Held (no holder value; set one with --value)');
-      text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`);
+      const rest = `${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`;
+      currentText(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${rest}`, `Fencing token ${rest}`);
       rows(queue, lock.queue, (place) => String(place.lease), placeRow);
       text(more, lock.queueIsLonger ? 'Additional waiters are not shown.' : '');
     },

@@ -5,6 +5,7 @@ import { clusterView } from './cluster-view.js';
 import { el, fill } from './dom.js';
 import { listenToKeys, showHelp } from './keyboard.js';
 import { keysView } from './keys-view.js';
+import { Live } from './live.js';
 import { locksView } from './locks-view.js';
 import { here } from './place.js';
 import { signIn } from './sign-in.js';
@@ -12,9 +13,9 @@ import { setTitle, showClusterName } from './title.js';
 import { keepToken, token } from './token.js';
 import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 
-/** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow` returns whether the view handled a URL change */
+/** @typedef {{ stop?: () => void, close?: () => void, follow?: () => boolean }} View `follow` returns whether the view handled a URL change */
 
-/** @type {Record<string, (root: Element, access: Access) => View>} */
+/** @type {Record<string, (live: Live, access: Access) => View | void>} */
 const VIEWS = { cluster: clusterView, keys: keysView, locks: locksView };
 const AGAIN_MILLIS = 2_000;
 
@@ -23,6 +24,8 @@ const who = /** @type {HTMLElement} */ (document.getElementById('who'));
 
 /** @type {View | null} */
 let shown = null;
+/** @type {Live | null} */
+let live = null;
 let shows = 0;
 
 async function show() {
@@ -33,9 +36,11 @@ async function show() {
   if (turn !== shows) {
     return;
   }
-  shown?.stop();
+  live?.stop();
+  shown?.stop?.();
   shown = null;
   if (!access) {
+    setTitle('No response');
     fill(main, el('h1', {}, 'This server is not responding'), el('p', {}, 'Retrying automatically.'));
     setTimeout(() => turn === shows && void show(), AGAIN_MILLIS);
     return;
@@ -47,7 +52,9 @@ async function show() {
     signIn(main, () => void show());
     return;
   }
-  shown = VIEWS[name]?.(main, access) ?? null;
+  live = new Live();
+  fill(main, live.warning, live.root);
+  shown = VIEWS[name]?.(live, access) ?? null;
 }
 
 /** Returns the current user's permissions, or null if the request fails. */

@@ -3,6 +3,7 @@
 import { diff } from './diff.js';
 import { el, fill, text } from './dom.js';
 import { exactTime, number } from './format.js';
+import { currentText } from './live.js';
 import { preview, showValue } from './value.js';
 import { restore } from './writing.js';
 
@@ -76,7 +77,8 @@ export function versionRow(initial, mayWrite, finished) {
       const isDifferent = next.older?.revision !== context.older?.revision || next.current?.modRevision !== context.current?.modRevision;
       context = next;
       showTime(when, next.version);
-      text(tag, version.revision === next.current?.modRevision ? 'current' : '');
+      const isCurrent = version.revision === next.current?.modRevision;
+      currentText(tag, isCurrent ? 'current' : '', isCurrent ? 'last known' : '');
       if (isDifferent && !isConfirming) {
         render();
       }

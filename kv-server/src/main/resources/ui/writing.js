@@ -17,12 +17,12 @@ import { bytesOf } from './value.js';
  * Reads a key. Returns null if it does not exist.
  *
  * @param {string} key
- * @param {boolean} [stale] read this server's local state, which works without a leader
+ * @param {{ get: typeof get }} [reader] by default, the read is linearizable
  * @returns {Promise<KeyValue | null>}
  */
-export async function read(key, stale = false) {
+export async function read(key, reader = { get }) {
   try {
-    return await get('v1/kv', { key, consistency: stale ? 'stale' : null });
+    return await reader.get('v1/kv', { key });
   } catch (failure) {
     if (failure instanceof Refused && failure.code === 'key_not_found') {
       return null;
