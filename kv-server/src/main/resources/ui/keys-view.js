@@ -6,7 +6,7 @@ import { keyName } from './format.js';
 import { keyDetail } from './key-detail.js';
 import { keyList } from './key-list.js';
 import { here, linkTo } from './place.js';
-import { may, prefixesWith } from './rights.js';
+import { grantsWith, mayAllUnder } from './rights.js';
 
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
@@ -17,7 +17,7 @@ const SOON_MILLIS = 300;
  */
 export function keysView(live, access) {
   const prefix = prefixNow();
-  const isVisible = may(access, 'read', prefix);
+  const isVisible = mayAllUnder(access, 'read', prefix);
   const list = isVisible ? keyList(live, prefix) : null;
   const pane = openKey(live, access, prefix);
   const panes = el('div', { class: 'panes' }, list?.node ?? granted(access, prefix), pane.node);
@@ -121,19 +121,24 @@ function crumbs(prefix) {
 }
 
 /**
- * Shows links to the prefixes that the user may read. Replaces the key list if the user lacks permission to read all keys under
- * the requested prefix.
+ * Shows links to the prefixes and single keys that the user may read. Replaces the key list if the user lacks permission to read
+ * all keys under the requested prefix.
  *
  * @param {Access} access
  * @param {string} prefix
  */
 function granted(access, prefix) {
-  const prefixes = prefixesWith(access, ['read']);
-  const below = prefixes.filter((one) => one.startsWith(prefix));
-  const shown = below.length > 0 ? below : prefixes;
+  const { prefixes, keys } = grantsWith(access, ['read']);
+  const isBelow = (/** @type {string} */ name) => name.startsWith(prefix);
+  const isShown = [...prefixes, ...keys].some(isBelow) ? isBelow : () => true;
+  const name = (/** @type {string} */ one) => el('span', { class: 'name' }, keyName(one));
+  const folders = prefixes.filter(isShown).map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, name(one))));
+  const singles = keys.filter(isShown).map((key) => el('li', { class: 'key' }, el('a', { href: linkTo('keys', { prefix: prefix || null, key }), 'data-name': key }, name(key))));
+  const group = (/** @type {string} */ title, /** @type {Element[]} */ items) => items.length > 0 && el('div', {}, el('p', { class: 'note' }, title), el('ul', { class: 'keys' }, ...items));
   return el(
-    'div', {},
-    el('p', { class: 'note' }, prefixes.length === 0 ? 'You do not have permission to read any keys.' : 'You can read keys with these prefixes:'),
-    el('ul', { class: 'keys' }, ...shown.map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, el('span', { class: 'name' }, keyName(one)))))),
+    'div', { class: 'granted' },
+    folders.length + singles.length === 0 && el('p', { class: 'note' }, 'You do not have permission to read any keys.'),
+    group('You can read keys with these prefixes:', folders),
+    group('You can read these keys:', singles),
   );
 }

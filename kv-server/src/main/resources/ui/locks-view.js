@@ -3,14 +3,20 @@
  * so they appear here too.
  */
 
+import { Refused } from './api.js';
 import { el, fill, rows, text } from './dom.js';
 import { counted, duration, keyName, line, list } from './format.js';
 import { currentText } from './live.js';
 import { lockHistoryView } from './lock-history.js';
 import { here, linkTo } from './place.js';
-import { may, prefixesWith } from './rights.js';
+import { grantsWith } from './rights.js';
 
-const PREFIXES_MAX = 16;
+/** The most prefixes, and the most single names, that the view loads. Each costs one request per poll. */
+const GRANTS_MAX = 16;
+/** The most waiters that the server includes in a list of locks. */
+const WAITERS_MAX = 10;
+
+/** @typedef {{ prefixes: string[], names: string[], isTruncated: boolean }} Scope the locks that the view requests */
 
 /**
  * @param {import('./live.js').Live} live
@@ -26,30 +32,71 @@ export function locksView(live, access) {
   const items = el('ul', { class: 'locks' });
   const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
   fill(live.root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, items);
-  const asked = may(access, 'read', prefix) || may(access, 'lock', prefix) ? [prefix] : prefixesWith(access, ['read', 'lock']).filter((one) => one.startsWith(prefix)).slice(0, PREFIXES_MAX);
+  const scope = scopeOf(access, prefix);
 
   live.start(async (reader) => {
     /** @type {LockPage[]} */
-    const pages = await Promise.all(asked.map((one) => reader.get('v1/locks', { prefix: one, queue: true })));
+    const pages = await Promise.all([
+      ...scope.prefixes.map((one) => reader.get('v1/locks', { prefix: one, queue: true })),
+      ...scope.names.map((one) => singleLock(reader, one)),
+    ]);
     const locks = pages.flatMap((page) => page.items);
     rows(items, locks, (lock) => lock.name, lockRow);
-    currentText(note, words(locks, pages.some((page) => page.more), prefix, asked), locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
+    currentText(note, words(locks, pages.some((page) => page.more), prefix, scope), locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
   });
+}
+
+/**
+ * @param {Access} access
+ * @param {string} prefix
+ * @returns {Scope}
+ */
+function scopeOf(access, prefix) {
+  const granted = grantsWith(access, ['read', 'lock']);
+  if (granted.prefixes.some((one) => prefix.startsWith(one))) {
+    return { prefixes: [prefix], names: [], isTruncated: false };
+  }
+  const prefixes = granted.prefixes.filter((one) => one.startsWith(prefix));
+  const names = granted.keys.filter((one) => one.startsWith(prefix));
+  return { prefixes: prefixes.slice(0, GRANTS_MAX), names: names.slice(0, GRANTS_MAX), isTruncated: Math.max(prefixes.length, names.length) > GRANTS_MAX };
+}
+
+/**
+ * Reads one lock, in the form of a list. A grant for a single name does not permit listing it as a prefix.
+ *
+ * @param {import('./live.js').Reader} reader
+ * @param {string} name
+ * @returns {Promise<LockPage>}
+ */
+async function singleLock(reader, name) {
+  try {
+    /** @type {HeldLock} */
+    const lock = await reader.get('v1/locks', { name, queue: true });
+    return { items: [{ ...lock, queue: lock.queue.slice(0, WAITERS_MAX), queueIsLonger: lock.queue.length > WAITERS_MAX }], more: false };
+  } catch (failure) {
+    // A granted key may be binary, or too long for a lock name.
+    if (failure instanceof Refused && (failure.code === 'not_held' || failure.status === 400 || failure.status === 413)) {
+      return { items: [], more: false };
+    }
+    throw failure;
+  }
 }
 
 /**
  * @param {HeldLock[]} locks
  * @param {boolean} areMore
  * @param {string} prefix
- * @param {string[]} asked
+ * @param {Scope} scope
  */
-function words(locks, areMore, prefix, asked) {
-  if (asked.length === 0) {
+function words(locks, areMore, prefix, { prefixes, names, isTruncated }) {
+  if (prefixes.length + names.length === 0) {
     return 'You do not have permission to view these locks.';
   }
-  if (!asked.includes(prefix)) {
+  if (!prefixes.includes(prefix)) {
     const held = locks.length === 0 ? 'No lock is' : `${areMore ? 'More than ' : ''}${counted(locks.length, 'lock is', 'locks are')}`;
-    return `${held} held under ${list(asked.map((one) => `“${keyName(one)}”`), 'or')}. Only locks that you have permission to view are shown.`;
+    const quoted = (/** @type {string[]} */ all) => list(all.map((one) => `“${keyName(one)}”`), 'or');
+    const where = [prefixes.length > 0 && `under ${quoted(prefixes)}`, names.length > 0 && `with the name ${quoted(names)}`].filter(Boolean).join(', or ');
+    return `${held} held ${where}. ${isTruncated ? 'Filter by prefix to find others.' : 'Only locks that you have permission to view are shown.'}`;
   }
   if (locks.length > 0) {
     return areMore ? `Showing the first ${locks.length} locks. Filter by prefix to find others.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
