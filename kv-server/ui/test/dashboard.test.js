@@ -7,7 +7,7 @@ import { ask, cluster, put, roles, urlOf, valueOf } from './cluster.js';
 import { checkBinaryKeys } from './binary-keys.js';
 import { checkBrokenJson } from './broken-json.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
-import { checkFindings } from './findings.js';
+import { checkCommands, checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
 import { checkLockHistory } from './lock-history.js';
 import { checkOutdatedData } from './outdated-data.js';
@@ -64,6 +64,8 @@ test('a failed pre-vote does not hide when the leader was elected', () => checkF
 
 test('findings are listed one by one, the most urgent first', () => checkFindings(follower));
 
+test('commands in findings are code, and wrap only between words', () => checkCommands(follower));
+
 test('every view reports outdated data within 5 s, and recovers', () => checkOutdatedData(follower));
 
 test('the header and the tab name the cluster', async () => {
@@ -74,7 +76,7 @@ test('the header and the tab name the cluster', async () => {
   await close();
 });
 
-test('free space is the smaller of free quota and free disk', async () => {
+test('the space left is the smaller of free quota and free disk, and says which', async () => {
   const { page, close } = await open('about:blank');
   await page.route('**/v1/cluster/servers', async (route) => {
     /** @type {Servers} */
@@ -84,9 +86,12 @@ test('free space is the smaller of free quota and free disk', async () => {
     await route.fulfill({ json });
   });
   await page.goto(`${urlOf(follower)}/ui/`);
-  const cells = page.locator('td[data-head="Free space"]');
-  await cells.nth(0).getByText(/^300\sMiB$/).waitFor();
-  await cells.nth(1).getByText(/^4(\.0)?\sGiB$/).waitFor();
+  const cells = page.locator('td[data-head="Space left"]');
+  await cells.nth(0).getByText(/^300\sMiB on disk$/).waitFor();
+  await cells.nth(1).getByText(/^4(\.0)?\sGiB of quota$/).waitFor();
+  await page.setViewportSize({ width: 360, height: 740 });
+  const [left, right] = await page.locator('.servers tbody tr').first().locator('> *').evaluateAll((all) => all.map((cell) => cell.getBoundingClientRect().toJSON()));
+  assert(left.right < right.left, 'the columns touch');
   await page.unrouteAll({ behavior: 'wait' });
   await close();
 });

@@ -43,3 +43,29 @@ export async function checkFindings(server) {
   await page.unrouteAll({ behavior: 'wait' });
   await close();
 }
+
+/** @param {string} server */
+export async function checkCommands(server) {
+  const recover = 'balsa recover --data-dir DIR --raft 127.0.0.1:9081';
+  const long = `balsa member add n4=${'long.'.repeat(20)}test:9084`;
+  const findings = [
+    { name: 'no-leader', where: 'the cluster', what: 'writes are unavailable', mend: `It begins with this dry run, here for n1: ${recover}` },
+    { name: 'member-down', where: 'n2', what: "'balsa access off' overrides --auth", mend: `Raise the server's --max-connections, or run: ${long}. Then wait.` },
+  ];
+  const { page, picture, close } = await open('about:blank');
+  await page.route('**/v1/cluster', async (route) => route.fulfill({ json: { ...await ask(server, 'GET', '/v1/cluster'), findings } }));
+  await page.goto(`${urlOf(server)}/ui/`);
+  const list = page.getByRole('list', { name: 'Findings' });
+  await list.waitFor();
+  assert.deepEqual(await list.locator('code').allInnerTexts(), [recover, 'balsa access off', '--auth', '--max-connections', long]);
+  assert.deepEqual(await list.locator('.advice').allInnerTexts(), findings.map(({ mend }) => mend));
+  for (let width = 480; width >= 320; width -= 20) {
+    await page.setViewportSize({ width, height: 740 });
+    await fitsItsWidth(page);
+    const broken = await list.locator('code span').evaluateAll((words) => words.filter((word) => word.getClientRects().length > 1).map((word) => word.textContent));
+    assert.deepEqual(broken, [], `at ${width} px`);
+  }
+  await picture('phone-commands');
+  await page.unrouteAll({ behavior: 'wait' });
+  await close();
+}

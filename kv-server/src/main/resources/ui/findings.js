@@ -1,6 +1,6 @@
 /** Lists the problems (findings) that the cluster's health check reports, most urgent first. */
 
-import { el, rows, text } from './dom.js';
+import { el, fill, rows } from './dom.js';
 
 /** Findings that currently affect requests, fault tolerance or security, most urgent first. */
 const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-connections', 'certificate-expired', 'member-down', 'member-stuck', 'member-cut-off', 'member-slow', 'shared-node', 'two-voters', 'duplicate-server', 'authentication-off'];
@@ -9,6 +9,9 @@ const URGENT = ['data-missing', 'log-lost', 'no-leader', 'out-of-room', 'out-of-
  * between the two lists.
  */
 const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
+
+/** Matches a command in single quotes, a command from a colon to the end of the sentence, or a flag. */
+const CODE = /((?<=')balsa [^']+(?=')|(?<=: )balsa .+?(?=\.\s|\.?$)|(?<![\w-])--[a-z][a-z-]*)/;
 
 export function findingList() {
   const node = el('ol', { class: 'findings', 'aria-label': 'Findings', hidden: true });
@@ -50,8 +53,25 @@ function row({ name, where }) {
   return {
     node: el('li', { class: URGENT.includes(name) && 'urgent' }, el('p', {}, el('strong', {}, `${where}: `), problem), advice),
     update({ what, mend }) {
-      text(problem, `${what}.`);
-      text(advice, mend);
+      prose(problem, `${what}.`);
+      prose(advice, mend);
     },
   };
+}
+
+/**
+ * Shows a text with its commands and flags as code. Changes the element only if the text differs, which preserves the selection.
+ *
+ * @param {Element} element
+ * @param {string} value
+ */
+function prose(element, value) {
+  if (element.textContent !== value) {
+    fill(element, ...value.split(CODE).map((part, i) => (i % 2 === 0 ? part : code(part))));
+  }
+}
+
+/** @param {string} command */
+function code(command) {
+  return el('code', {}, ...command.split(/( )/).map((word) => (word === ' ' ? word : el('span', {}, word))));
 }

@@ -5,7 +5,7 @@ import { bytes, duration, number } from './format.js';
 
 /** @typedef {{ member: Member, report: ServerReport | null, reason: string | null, lag: number | null, isOwn: boolean }} Line */
 
-const HEADS = ['Server', 'Role', 'Replication lag', 'Data size', 'Free space', 'Uptime', 'Version'];
+const HEADS = ['Server', 'Role', 'Replication lag', 'Data size', 'Space left', 'Uptime', 'Version'];
 
 export function serverTable() {
   const body = el('tbody');
@@ -98,7 +98,7 @@ function figures({ status, roomBytes, quotaFreeBytes }, lag) {
   return [
     status.role === 'leader' ? '' : lag === null ? 'unknown' : lag === 0 ? 'up to date' : `${number(lag)} entries`,
     bytes(status.logBytes + status.stateBytes),
-    bytes(Math.min(roomBytes, quotaFreeBytes ?? roomBytes)),
+    quotaFreeBytes !== undefined && quotaFreeBytes < roomBytes ? `${bytes(quotaFreeBytes)} of quota` : `${bytes(roomBytes)} on disk`,
     duration(status.uptimeSeconds * 1000),
     status.version,
   ];
