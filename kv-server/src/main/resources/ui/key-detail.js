@@ -10,45 +10,67 @@ import { forgetEdits } from './unsaved.js';
 import { showValue, sizeOf, whyNotEdited } from './value.js';
 import { read, remove } from './writing.js';
 
-/**
- * @param {import('./live.js').Live} live
- * @param {string} key
- * @param {Access} access
- * @param {() => void} close
- */
-export function keyDetail(live, key, access, close) {
+/** @typedef {import('./live.js').Reader} Reader */
+
+export class KeyDetail {
   /** @type {KeyValue | null | undefined} undefined until the key has been read, and null if the key does not exist */
-  let item;
+  #item;
   /** @type {ReturnType<typeof keyEditor> | null} */
-  let editor = null;
-  const content = el('div');
-  const versions = new KeyVersions(live, key, may(access, 'write', key));
-  const title = el('h2', { tabindex: -1 }, keyName(key));
-  const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content, versions.node);
+  #editor = null;
+  #content = el('div');
+  #title;
+  #versions;
+  #live;
+  #key;
+  #mayWrite;
 
   /**
-   * Reloads the key, without closing an open editor.
+   * @param {import('./live.js').Live} live
+   * @param {string} key
+   * @param {Access} access
+   * @param {() => void} close
+   */
+  constructor(live, key, access, close) {
+    this.#live = live;
+    this.#key = key;
+    this.#mayWrite = may(access, 'write', key);
+    this.#title = el('h2', { tabindex: -1 }, keyName(key));
+    this.#versions = new KeyVersions(live, key, this.#mayWrite);
+    const closeButton = el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc'));
+    this.node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, closeButton, this.#title, this.#content, this.#versions.node);
+    void this.#reload().then(() => this.#title.focus());
+  }
+
+  /** @param {Reader} reader */
+  async refresh(reader) {
+    const revision = await this.#load(reader);
+    if (revision !== null) {
+      await this.#versions.refresh(reader, revision);
+    }
+  }
+
+  /**
+   * Loads the key, without closing an open editor.
    *
-   * @param {import('./live.js').Reader} reader
+   * @param {Reader} reader
    * @returns {Promise<number | null>} the key's revision, 0 if it does not exist, or null if the server rejects the request
    */
-  async function load(reader) {
+  async #load(reader) {
     try {
-      const now = await read(key, reader);
-      if (editor) {
-        editor.changed(now);
-      } else if (item === undefined || now?.modRevision !== item?.modRevision) {
-        item = now;
-        show();
+      const now = await read(this.#key, reader);
+      if (this.#editor) {
+        this.#editor.changed(now);
+      } else if (this.#item === undefined || now?.modRevision !== this.#item?.modRevision) {
+        this.#show(now);
       }
       return now?.modRevision ?? 0;
     } catch (failure) {
       // A forbidden or invalid key concerns only this pane. It then shows no data, so the rest of the view is still current.
-      const isRejected = !editor && failure instanceof Refused && failure.status < 500 && failure.status !== 429;
-      if (isRejected || item === undefined) {
-        item = undefined;
-        fill(content, el('p', { role: 'alert' }, `Could not load the key: ${/** @type {Error} */ (failure).message}.`));
-        versions.node.hidden = true;
+      const isRejected = !this.#editor && failure instanceof Refused && failure.status < 500 && failure.status !== 429;
+      if (isRejected || (!this.#editor && this.#item === undefined)) {
+        this.#item = undefined;
+        fill(this.#content, el('p', { role: 'alert' }, `Could not load the key: ${/** @type {Error} */ (failure).message}.`));
+        this.#versions.node.hidden = true;
       }
       if (isRejected) {
         return null;
@@ -57,57 +79,49 @@ export function keyDetail(live, key, access, close) {
     }
   }
 
-  /** Shows the key without waiting for a poll. The next poll loads its versions. */
-  async function reload() {
-    item = undefined;
-    await live.run(load);
-    live.poll();
+  /** Shows the key without waiting for a poll, and then starts one, which loads its versions. */
+  async #reload() {
+    this.#item = undefined;
+    await this.#live.run((reader) => this.#load(reader));
+    this.#live.poll();
   }
 
-  function show() {
-    versions.node.hidden = false;
+  /** @param {KeyValue | null} item */
+  #show(item) {
+    this.#item = item;
+    this.#versions.node.hidden = false;
+    const edit = () => this.#edit(item);
     if (!item) {
-      fill(content, el('p', {}, 'This key does not exist.'), may(access, 'write', key) && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create key'));
+      fill(this.#content, el('p', {}, 'This key does not exist.'), this.#mayWrite && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create key'));
       return;
     }
     const value = el('div');
     showValue(value, item);
-    const actions = may(access, 'write', key) ? actionBar(item, edit, removeIt) : el('p', { class: 'note' }, 'You have read-only access to this key.');
-    fill(content, value, facts(item), actions);
+    const actions = this.#mayWrite ? actionBar(item, edit, (shown) => this.#remove(shown)) : el('p', { class: 'note' }, 'You have read-only access to this key.');
+    fill(this.#content, value, facts(item), actions);
   }
 
   /** @param {KeyValue} shown */
-  async function removeIt(shown) {
+  async #remove(shown) {
     const result = await remove(shown);
-    await reload();
+    await this.#reload();
     if (result.is !== 'done') {
       const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
-      content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The key may or may not have been deleted: ' : 'Not deleted: '), `${why}.`));
+      this.#content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The key may or may not have been deleted: ' : 'Not deleted: '), `${why}.`));
     }
   }
 
-  function edit() {
-    editor = keyEditor(key, item ?? null, () => {
+  /** @param {KeyValue | null} item */
+  #edit(item) {
+    this.#editor = keyEditor(this.#key, item, () => {
       forgetEdits();
-      editor = null;
-      void reload().then(() => title.focus());
+      this.#editor = null;
+      void this.#reload().then(() => this.#title.focus());
     });
-    fill(content, editor.node);
-    versions.node.hidden = true;
-    editor.focus();
+    fill(this.#content, this.#editor.node);
+    this.#versions.node.hidden = true;
+    this.#editor.focus();
   }
-
-  void reload().then(() => title.focus());
-  return {
-    node,
-    /** @param {import('./live.js').Reader} reader */
-    async refresh(reader) {
-      const revision = await load(reader);
-      if (revision !== null) {
-        await versions.refresh(reader, revision);
-      }
-    },
-  };
 }
 
 /**

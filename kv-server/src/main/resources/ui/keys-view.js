@@ -3,7 +3,7 @@
 import { el, fill } from './dom.js';
 import { feed } from './feed.js';
 import { keyName } from './format.js';
-import { keyDetail } from './key-detail.js';
+import { KeyDetail } from './key-detail.js';
 import { keyList } from './key-list.js';
 import { here, linkTo } from './place.js';
 import { grantsWith, mayAllUnder } from './rights.js';
@@ -71,7 +71,7 @@ function openKey(live, access, prefix) {
   const node = el('div', { class: 'pane', hidden: true });
   /** @type {string | null} */
   let key = null;
-  /** @type {ReturnType<typeof keyDetail> | null} */
+  /** @type {KeyDetail | null} */
   let detail = null;
   const close = () => {
     if (key !== null) {
@@ -85,7 +85,7 @@ function openKey(live, access, prefix) {
     follow() {
       const left = key;
       key = here().parameters.get('key') ?? null;
-      detail = key ? keyDetail(live, key, access, close) : null;
+      detail = key ? new KeyDetail(live, key, access, close) : null;
       fill(node, detail && detail.node);
       node.hidden = !detail;
       if (!detail && left !== null) {

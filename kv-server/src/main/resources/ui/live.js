@@ -54,7 +54,7 @@ export class Live {
   warning = el('p', { class: 'notice warning', role: 'alert', hidden: true });
 
   /** @type {Task} */
-  #task = async () => {};
+  #task = () => Promise.resolve();
   /** @type {(failure: Error | null) => void} */
   #onOutdated = () => {};
   /** Counts the reasons for a warning. Only a poll during which the count is unchanged confirms the view. */
