@@ -10,8 +10,9 @@ import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkCommands, checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
 import { checkLockHistory } from './lock-history.js';
-import { checkOutdatedData } from './outdated-data.js';
+import { checkFailedRequests, checkOutdatedData } from './outdated-data.js';
 import { checkScrolling } from './scrolling.js';
+import { checkServerTable } from './server-table.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
 
@@ -68,6 +69,8 @@ test('commands in findings are code, and wrap only between words', () => checkCo
 
 test('every view reports outdated data within 5 s, and recovers', () => checkOutdatedData(follower));
 
+test('a rejected request or a broken response is reported, and polling continues', () => checkFailedRequests(follower));
+
 test('the header and the tab name the cluster', async () => {
   const { page, close } = await open(`${urlOf(follower)}/ui/#locks`);
   const { clusterId } = await ask(follower, 'GET', '/version');
@@ -76,25 +79,7 @@ test('the header and the tab name the cluster', async () => {
   await close();
 });
 
-test('the space left is the smaller of free quota and free disk, and says which', async () => {
-  const { page, close } = await open('about:blank');
-  await page.route('**/v1/cluster/servers', async (route) => {
-    /** @type {Servers} */
-    const json = await ask(follower, 'GET', '/v1/cluster/servers');
-    // The quota is the real one, 4 GiB. Only the disks are simulated.
-    json.servers.forEach((server) => Object.assign(server, { roomBytes: server.status.id === 'n1' ? 300 * 2 ** 20 : 76 * 2 ** 30 }));
-    await route.fulfill({ json });
-  });
-  await page.goto(`${urlOf(follower)}/ui/`);
-  const cells = page.locator('td[data-head="Space left"]');
-  await cells.nth(0).getByText(/^300\sMiB on disk$/).waitFor();
-  await cells.nth(1).getByText(/^4(\.0)?\sGiB of quota$/).waitFor();
-  await page.setViewportSize({ width: 360, height: 740 });
-  const [left, right] = await page.locator('.servers tbody tr').first().locator('> *').evaluateAll((all) => all.map((cell) => cell.getBoundingClientRect().toJSON()));
-  assert(left.right < right.left, 'the columns touch');
-  await page.unrouteAll({ behavior: 'wait' });
-  await close();
-});
+test('the table of servers says whether quota or disk limits the space, and fits a phone', () => checkServerTable(follower));
 
 test('unsaved edits are discarded only after confirmation', () => checkUnsavedEdits(follower));
 
