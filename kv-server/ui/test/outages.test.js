@@ -112,6 +112,7 @@ async function shows({ page }, phrases, never) {
 async function everyTab(context, state, check) {
   await Promise.all(tabs.map((tab) => context.test(`${tab.user}: #${tab.view}`, () => check(tab))));
   for (const [i, tab] of tabs.entries()) {
+    await fitsItsWidth(tab.page);
     await tab.picture(`${state}-${i}`);
   }
 }
@@ -173,6 +174,8 @@ test('the server dies', together, async (context) => {
 });
 
 test('the server returns without a leader, and has missed changes', together, async (context) => {
+  // Until the others have noticed the crash, they may redirect writes to the dead server.
+  await until(async () => ![OWN, null].includes((await operate('GET', '/v1/status')).leader));
   await change('second-value');
   await cluster('kill', 'n2');
   await cluster('kill', 'n3');
