@@ -1,0 +1,104 @@
+package io.balsa.cli.support;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * A {@code balsa} command that a message advises the user to run. Its text can be pasted into a POSIX shell.
+ *
+ * @param options the values by the option's long name; a flag has none
+ */
+public record CommandText(String name, List<String> parameters, Map<String, List<String>> options) {
+    /** The options that another command needs to reach the same cluster, and to keep values out of the same log. */
+    private static final Set<String> INHERITED = Set.of(
+            "--endpoints",
+            "--cacert",
+            "--cert",
+            "--key",
+            "--token-file",
+            "--timeout",
+            "--write-sessions",
+            "--keys-only");
+
+    /** Returns the running command, with the arguments that the user gave it. */
+    public static CommandText of(CommandLine line) {
+        ParseResult parsed = line.getParseResult();
+        Map<String, List<String>> options = new LinkedHashMap<>();
+        for (OptionSpec option : parsed.matchedOptions()) {
+            if (option.arity().max() > 0) {
+                options.put(option.longestName(), option.originalStringValues());
+            } else if (option.<Boolean>getValue()) {
+                options.put(option.longestName(), List.of());
+            }
+        }
+        List<String> parameters = parsed.matchedPositionals().stream()
+                .flatMap(parameter -> parameter.originalStringValues().stream())
+                .toList();
+        return new CommandText(line.getCommandName(), parameters, options);
+    }
+
+    /** Returns another command for the same cluster. */
+    public CommandText other(String otherName, String... otherParameters) {
+        Map<String, List<String>> inherited = new LinkedHashMap<>(options);
+        inherited.keySet().retainAll(INHERITED);
+        return new CommandText(otherName, List.of(otherParameters), inherited);
+    }
+
+    /** Adds a flag, or values of an option. */
+    public CommandText with(String option, String... values) {
+        List<String> all = new ArrayList<>(options.getOrDefault(option, List.of()));
+        all.addAll(List.of(values));
+        Map<String, List<String>> changed = new LinkedHashMap<>(options);
+        changed.put(option, all);
+        return new CommandText(name, parameters, changed);
+    }
+
+    public CommandText without(String... omitted) {
+        Map<String, List<String>> changed = new LinkedHashMap<>(options);
+        changed.keySet().removeAll(Set.of(omitted));
+        return new CommandText(name, parameters, changed);
+    }
+
+    @Override
+    public String toString() {
+        List<String> words = new ArrayList<>();
+        options.forEach((option, values) -> {
+            if (values.isEmpty()) {
+                words.add(option);
+            }
+            values.forEach(value -> words.add(option + (value.startsWith("-") ? "=" : " ") + quoted(value)));
+        });
+        List<String> quotedParameters =
+                parameters.stream().map(CommandText::quoted).toList();
+        if (parameters.stream().anyMatch(parameter -> parameter.startsWith("-"))) {
+            words.add("--");
+            words.addAll(quotedParameters);
+        } else {
+            words.addAll(0, quotedParameters);
+        }
+        words.add(0, "balsa " + name);
+        return String.join(" ", words);
+    }
+
+    /** Quotes a word for a shell. Control characters are escaped, because a message is one line. */
+    private static String quoted(String word) {
+        if (word.matches("[\\w./:,@%+-]+")) {
+            return word;
+        }
+        return word.codePoints().mapToObj(CommandText::inQuotes).collect(Collectors.joining("", "'", "'"));
+    }
+
+    private static String inQuotes(int c) {
+        if (c < ' ' || c == 0x7f) {
+            return "'$'\\" + Integer.toOctalString(c) + "''";
+        }
+        return c == '\'' ? "'\\''" : Character.toString(c);
+    }
+}
