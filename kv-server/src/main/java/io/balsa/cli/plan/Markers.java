@@ -7,6 +7,7 @@ import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -51,6 +52,12 @@ public final class Markers {
 
     public static String describe(KeyValue marker) {
         return "a push or rollback of '" + Values.escaped(marker.valueText()) + "' is incomplete";
+    }
+
+    /** Returns the directory that contains a file, or that a marker marks, with a trailing slash. */
+    public static String directoryOf(Key key) {
+        String text = Objects.requireNonNullElse(key.text(), "");
+        return text.substring(0, (isMarker(key) ? text.length() - SUFFIX.length() : text.lastIndexOf('/')) + 1);
     }
 
     public static Key rootOf(String prefix) {

@@ -9,6 +9,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnOperation;
 import io.balsa.testkit.LocalNode;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import picocli.CommandLine;
 
@@ -137,6 +140,18 @@ public final class FilesServer implements AutoCloseable {
         arguments.add("--endpoints=" + node.url);
         arguments.addAll(List.of(options));
         return new Run(InputStream.nullInputStream(), false, arguments.toArray(String[]::new));
+    }
+
+    /** Runs the command with this name that another one has advised, exactly as printed, and agrees to its question. */
+    public Run follow(Run stopped, String name) throws IOException {
+        Matcher advice = Pattern.compile("run: balsa (" + name + "(?:'[^']*'|[^;'\n])*+)")
+                .matcher(stopped.err());
+        assertThat(advice.find()).as(stopped::err).isTrue();
+        Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\0' " + advice.group(1)).start();
+        String words = new String(shell.getInputStream().readAllBytes(), UTF_8);
+        Run run = new Run(new ByteArrayInputStream("y\n".getBytes(UTF_8)), true, words.split("\0", 0));
+        runs.add(run);
+        return run;
     }
 
     /** Stops the commands, and deletes the keys and locks. */

@@ -2,7 +2,6 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.cli.plan.Values;
 import io.balsa.client.KeyValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -29,12 +28,6 @@ record FileSet(String prefix, long revision, SortedMap<String, KeyValue> files) 
         SortedMap<String, ByteBuffer> contents = new TreeMap<>();
         files.forEach((name, file) -> contents.put(name, file.value()));
         return contents;
-    }
-
-    /** Returns the advice for a bad change. */
-    String remedies() {
-        return "push a fix, or roll back with 'balsa rollback --files --prefix " + Values.escaped(prefix) + " --to "
-                + (revision - 1) + "'";
     }
 
     /** Returns an ID of these writes, on which all hosts and releases must agree. */

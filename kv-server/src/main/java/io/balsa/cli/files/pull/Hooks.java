@@ -15,8 +15,8 @@ final class Hooks {
             names = "--check",
             paramLabel = "CMD",
             description = "Shell command that must succeed before a switch. A temporary copy of the new files is in"
-                    + " $BALSA_DIR. It runs once more after the switch. If it fails then, or the reload does, and it"
-                    + " keeps failing on the installed files, it does not block the next change.")
+                    + " $BALSA_DIR. Its failure is ignored only if an installed file names DIR by its absolute path, the last"
+                    + " reload has failed, and the installed files fail the check too.")
     private @Nullable String check;
 
     @Option(
@@ -52,6 +52,10 @@ final class Hooks {
         return check == null && reload == null;
     }
 
+    boolean hasCheck() {
+        return check != null;
+    }
+
     boolean hasReload() {
         return reload != null;
     }
@@ -59,11 +63,6 @@ final class Hooks {
     /** Thread-safe. */
     boolean isRunning() {
         return isRunning;
-    }
-
-    @Nullable
-    String checkCommand() {
-        return check;
     }
 
     /** Returns why the check has failed, or null if it has passed. */
@@ -76,11 +75,6 @@ final class Hooks {
     @Nullable
     String reload(Path directory, long revision) throws InterruptedException {
         return run(reload, reloadTimeout, directory, revision);
-    }
-
-    /** Returns whether a failure means that SIGHUP, SIGINT or SIGTERM has ended the command. */
-    static boolean wasSignalled(String failure) {
-        return failure.matches("it was killed|exit code (129|130|143)");
     }
 
     private @Nullable String run(@Nullable String text, Duration limit, Path directory, long revision)

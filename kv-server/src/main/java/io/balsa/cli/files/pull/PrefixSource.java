@@ -1,7 +1,7 @@
 package io.balsa.cli.files.pull;
 
 import io.balsa.cli.files.FilePrefix;
-import io.balsa.cli.plan.Markers;
+import io.balsa.cli.plan.IncompleteChange;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the files of a prefix from the client's cache, which it opens again after a denial or an excess of the limit. */
@@ -21,16 +20,16 @@ final class PrefixSource {
     private final BalsaClient client;
     private final FilePrefix prefix;
     private final Runnable wake;
-    private final Consumer<String> report;
+    private final Reporter reporter;
 
     private @Nullable Subscription subscription;
 
     /** Creates a source that runs {@code wake} after each change, until the client is closed. */
-    PrefixSource(BalsaClient client, FilePrefix prefix, Runnable wake, Consumer<String> report) {
+    PrefixSource(BalsaClient client, FilePrefix prefix, Runnable wake, Reporter reporter) {
         this.client = client;
         this.prefix = prefix;
         this.wake = wake;
-        this.report = report;
+        this.reporter = reporter;
     }
 
     /**
@@ -51,12 +50,12 @@ final class PrefixSource {
         if (revision < 0) {
             throw new IOException("the cluster was replaced, and its keys are still being read");
         }
-        for (KeyValue entry : entries) {
-            if (Markers.isMarker(entry.key())) {
-                throw new PullException(
-                        ExitCodes.CONDITION_FAILED,
-                        Markers.describe(entry) + "; no file was changed; if it was interrupted, repeat it");
-            }
+        List<IncompleteChange> incomplete = IncompleteChange.among(entries);
+        if (!incomplete.isEmpty()) {
+            IncompleteChange change = incomplete.get(0);
+            throw new PullException(
+                    ExitCodes.CONDITION_FAILED,
+                    change.describe() + "; no file was changed; " + change.remedies(reporter.asOperator()));
         }
         prefix.newLimit().addAll(entries);
         FileSet files = current.identify(prefix.byName(entries), entries, revision);
@@ -141,7 +140,7 @@ final class PrefixSource {
 
         @Override
         public void disconnected(String reason) {
-            report.accept("the watch is disconnected, retrying: " + reason);
+            reporter.print("the watch is disconnected, retrying: " + reason);
         }
 
         @Override

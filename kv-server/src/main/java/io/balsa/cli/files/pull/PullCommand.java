@@ -9,6 +9,7 @@ import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
 import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
@@ -151,18 +152,13 @@ public final class PullCommand implements Callable<Integer> {
     }
 
     private Puller puller(BalsaClient client, TargetDirectory target, Messages messages) {
-        PrefixSource source =
-                new PrefixSource(client, Objects.requireNonNull(prefix), events::release, messages::print);
+        Reporter reporter = new Reporter(client, CommandText.of(line()), messages::print);
+        PrefixSource source = new PrefixSource(client, Objects.requireNonNull(prefix), events::release, reporter);
+        Duration waitMax = Objects.requireNonNullElse(lockTimeout, RolloutLock.YEAR);
         RolloutLock rollout = lock == null
                 ? null
-                : new RolloutLock(
-                        client,
-                        lock,
-                        hostName() + ":" + target.root(),
-                        Objects.requireNonNullElse(lockTimeout, RolloutLock.YEAR),
-                        events::release,
-                        messages::print);
-        return new Puller(source, target, hooks, rollout, messages::print);
+                : new RolloutLock(client, lock, hostName() + ":" + target.root(), waitMax, events::release, reporter);
+        return new Puller(source, target, hooks, rollout, reporter);
     }
 
     private static String hostName() {

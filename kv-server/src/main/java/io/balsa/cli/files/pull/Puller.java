@@ -5,9 +5,6 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a directory to the latest files. Each step starts from the current state, so it can follow any failure. */
@@ -15,24 +12,18 @@ final class Puller implements AutoCloseable {
     /** The files that are now in use, and whether that took a switch or a reload. */
     record Result(FileSet files, boolean changed) {}
 
-    /** When all processes of a service are stopped, the reload can die before this process has handled its own signal. */
-    private static final long SIGNAL_DELAY_MILLIS = 2_000;
-
-    /** The same for a reload that handles the signal, or notices that the service has stopped. */
-    private static final long EXIT_DELAY_MILLIS = 200;
-
     private final PrefixSource source;
     private final TargetDirectory directory;
     private final Hooks hooks;
     private final @Nullable RolloutLock lock;
     private final PendingReload pending;
     private final Checker checker;
-    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final Reporter reporter;
+
+    private volatile boolean isStopping;
 
     /** The files that have passed the check, and are not yet installed. */
     private @Nullable FileSet approved;
-    /** The files that are installed, and have not been checked there. */
-    private @Nullable FileSet unchecked;
     /** The files whose reload has failed. It is not retried, because it may restart a service. */
     private @Nullable FileSet failed;
     /** The files whose pending reload has succeeded, so that only its trial remains to be released. */
@@ -44,26 +35,19 @@ final class Puller implements AutoCloseable {
     /** The acquisition of the lock after which the source has caught up. */
     private @Nullable Held caughtUp;
 
-    Puller(
-            PrefixSource source,
-            TargetDirectory directory,
-            Hooks hooks,
-            @Nullable RolloutLock lock,
-            Consumer<String> report) {
+    Puller(PrefixSource source, TargetDirectory directory, Hooks hooks, @Nullable RolloutLock lock, Reporter reporter) {
         this.source = source;
         this.directory = directory;
         this.hooks = hooks;
         this.lock = lock;
         this.pending = new PendingReload(directory.state());
-        this.checker = new Checker(hooks, directory, report);
+        this.checker = new Checker(hooks, directory, reporter);
+        this.reporter = reporter;
     }
 
-    /** Announces that the process will exit after the current step. Thread-safe. */
+    /** Prevents further trials, because a kill may follow and leave them without a result. Thread-safe. */
     void stop() {
-        if (lock != null) {
-            lock.stop();
-        }
-        stopping.countDown();
+        isStopping = true;
     }
 
     /** Does what is possible now. Returns null if it has to wait for the lock or for other files. */
@@ -74,7 +58,6 @@ final class Puller implements AutoCloseable {
             if (result != null) {
                 releaseLock();
                 hasChanged = false;
-                recheck();
             }
             return result;
         } catch (IOException | BalsaException failure) {
@@ -99,8 +82,8 @@ final class Puller implements AutoCloseable {
         }
         if (wanted.isSameAs(failed)) {
             if (lock != null) {
-                var unused =
-                        lock.poll(wanted); // Keeps or regains the lock, so that this host tries the next change first.
+                // Keeps or regains the lock, so that this host tries the next change first.
+                var unused = lock.poll(wanted);
             }
             return null;
         }
@@ -115,7 +98,7 @@ final class Puller implements AutoCloseable {
         if (approved == null && !needsReload()) {
             return new Result(wanted, hasChanged);
         }
-        return lock != null && directory.hasFiles() ? applyUnder(lock, wanted) : apply(wanted, pending.exists());
+        return lock != null && directory.hasFiles() ? applyUnder(lock, wanted) : apply(wanted, pending.exists(), null);
     }
 
     private @Nullable Result applyUnder(RolloutLock rollout, FileSet wanted) throws IOException, InterruptedException {
@@ -135,12 +118,16 @@ final class Puller implements AutoCloseable {
             return advance();
         }
         requireNoOtherTrial(rollout, wanted);
-        boolean wasPending = pending.exists();
-        if ((hooks.hasReload() && !rollout.beginTrial(wanted, pending.begin())) || !held.isAlive()) {
-            cancel(wasPending);
+        if (isStopping) {
             return null;
         }
-        return apply(wanted, wasPending);
+        boolean wasPending = pending.exists();
+        Held trial = hooks.hasReload() ? rollout.beginTrial(wanted, pending.begin()) : null;
+        if (!held.isAlive()) {
+            cancel(wasPending, trial);
+            return null;
+        }
+        return apply(wanted, wasPending, trial);
     }
 
     private void requireNoOtherTrial(RolloutLock rollout, FileSet wanted) throws IOException {
@@ -149,13 +136,14 @@ final class Puller implements AutoCloseable {
         heldBack = null;
     }
 
-    private Result apply(FileSet wanted, boolean wasPending) throws IOException, InterruptedException {
+    private Result apply(FileSet wanted, boolean wasPending, @Nullable Held trial)
+            throws IOException, InterruptedException {
         if (hooks.hasReload()) {
             var unused = pending.begin();
         }
         failed = null;
         if (approved != null) {
-            install(wanted, wasPending);
+            install(wanted, wasPending, trial);
         }
         if (!hooks.isEmpty() || lock != null) {
             directory.settle(); // A service that restarts must not find the old version.
@@ -163,7 +151,11 @@ final class Puller implements AutoCloseable {
         String failure = hooks.reload(directory.root(), wanted.revision());
         if (failure != null) {
             failed = wanted;
-            throw reloadFailure(wanted, failure);
+            throw new PullException(
+                    ExitCodes.RELOAD_FAILED,
+                    "the reload of revision " + wanted.revision() + " failed: " + failure
+                            + "; its files stay; repair the service and restart this pull, "
+                            + reporter.remedies(wanted));
         }
         hasChanged = true;
         reloaded = hooks.hasReload() ? wanted : null;
@@ -171,53 +163,26 @@ final class Puller implements AutoCloseable {
         return new Result(wanted, true);
     }
 
-    private void install(FileSet wanted, boolean wasPending) throws IOException {
+    private void install(FileSet wanted, boolean wasPending, @Nullable Held trial) throws IOException {
         StoredVersion before = directory.current();
         try {
             directory.switchTo(wanted);
         } catch (IOException failure) {
             if (Objects.equals(directory.current(), before)) {
-                cancel(wasPending); // A full disk here says nothing about the change.
+                cancel(wasPending, trial); // A full disk here says nothing about the change.
             }
             throw failure;
         }
         approved = null;
-        unchecked = wanted;
     }
 
     /** Undoes the preparations for a switch that has not happened. */
-    private void cancel(boolean wasPending) throws IOException {
-        if (lock != null && !lock.abandonTrial()) {
+    private void cancel(boolean wasPending, @Nullable Held trial) throws IOException {
+        if (lock != null && trial != null && !lock.abandon(trial)) {
             return; // The token must stay, so that this host recognizes its trial.
         }
         if (!wasPending) {
             pending.end();
-        }
-    }
-
-    private PullException reloadFailure(FileSet files, String failure) throws IOException, InterruptedException {
-        String subject = "the reload of revision " + files.revision();
-        boolean wasSignalled = Hooks.wasSignalled(failure);
-        boolean isStopping =
-                stopping.await(wasSignalled ? SIGNAL_DELAY_MILLIS : EXIT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
-        if (isStopping && wasSignalled) {
-            return new PullException(
-                    ExitCodes.RELOAD_FAILED, subject + " was interrupted; it runs again at the next start");
-        }
-        if (lock != null) {
-            lock.failTrial(files, pending.begin());
-        }
-        return new PullException(
-                ExitCodes.RELOAD_FAILED,
-                subject + " failed: " + failure + "; its files stay; repair the service and restart this pull, "
-                        + files.remedies());
-    }
-
-    private void recheck() throws InterruptedException {
-        FileSet installed = unchecked;
-        unchecked = null;
-        if (installed != null && stopping.getCount() > 0) {
-            checker.recheck(installed);
         }
     }
 

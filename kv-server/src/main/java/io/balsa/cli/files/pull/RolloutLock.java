@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Before its switch, a host therefore also acquires the <em>trial</em> {@code NAME/trying/ID} for that set of files. This
  * second lock outlives the process, and is released only after a successful reload. It holds back no other set of files,
  * so a host that never returns does not block the next change. Unlike a key, it needs no write permission.
- *
- * <p>Only {@link #stop} may be called by another thread.
  */
 final class RolloutLock implements AutoCloseable {
     /** Leaves space for the suffix of a trial. */
     static final int NAME_BYTES_MAX = 200;
 
     static final Duration YEAR = Duration.ofDays(365);
-
-    /** How long a reload that fails during a shutdown holds back its change. The service may just have stopped first. */
-    static final Duration DOUBT = Duration.ofMinutes(2);
 
     private static final String REPAIR = "repair the service there and restart its pull";
 
@@ -43,31 +37,24 @@ final class RolloutLock implements AutoCloseable {
     private final String host;
     private final Duration waitMax;
     private final Runnable wake;
-    private final Consumer<String> report;
+    private final Reporter reporter;
 
     private @Nullable CompletableFuture<Held> request;
     private long requestedAtNanos;
-
-    // Guarded by this.
-    /** The trial that this process has begun, while it has no result. */
-    private @Nullable Held openTrial;
-
-    private boolean isStopping;
 
     /**
      * Creates a lock that runs {@code wake} when it is acquired or lost.
      *
      * @param client must not release its locks when it is closed
      */
-    RolloutLock(
-            BalsaClient client, String name, String host, Duration waitMax, Runnable wake, Consumer<String> report) {
+    RolloutLock(BalsaClient client, String name, String host, Duration waitMax, Runnable wake, Reporter reporter) {
         this.client = client;
         this.lock = client.lock(name).value(host);
         this.trials = name + "/trying/";
         this.host = host;
         this.waitMax = waitMax;
         this.wake = wake;
-        this.report = report;
+        this.reporter = reporter;
     }
 
     /**
@@ -91,7 +78,7 @@ final class RolloutLock implements AutoCloseable {
                     return held;
                 }
                 close();
-                report.accept("lost the lock " + lock.name());
+                reporter.print("lost the lock " + lock.name());
             } catch (CompletionException failure) {
                 close();
                 throw failure.getCause() instanceof BalsaException cause ? cause : failure;
@@ -102,12 +89,15 @@ final class RolloutLock implements AutoCloseable {
         return null;
     }
 
-    /** Reports the holder after a failed attempt. Before it, all hosts that see a change would find the lock free. */
+    /**
+     * Reports the lock's holder, and joins its queue. Call this only after an attempt to acquire the lock has failed: all hosts see
+     * a change at the same time, so an earlier query would find no holder to report.
+     */
     private CompletableFuture<Held> joinQueue(FileSet files) {
         lock.holder()
-                .ifPresent(other -> report.accept("waiting for the lock " + lock.name() + ", held by " + other.value()
+                .ifPresent(other -> reporter.print("waiting for the lock " + lock.name() + ", held by " + other.value()
                         + "; if revision " + files.revision() + " does not work there, " + REPAIR + ", "
-                        + files.remedies()));
+                        + reporter.remedies(files)));
         requestedAtNanos = System.nanoTime();
         CompletableFuture<Held> queued = lock.acquireAsync(YEAR);
         var unused = queued.copy()
@@ -137,73 +127,52 @@ final class RolloutLock implements AutoCloseable {
             throw new PullException(
                     ExitCodes.CONDITION_FAILED,
                     "revision " + files.revision() + " is held back, because its reload has not succeeded on "
-                            + trial.value() + "; " + REPAIR + ", " + files.remedies()
-                            + "; to apply it anyway, run 'balsa lease revoke " + trial.fence() + "'");
+                            + trial.value() + "; " + REPAIR + ", " + reporter.remedies(files)
+                            + "; to apply it anyway, run: " + reporter.revokeCommand(trial.fence()));
         }
     }
 
-    /** Returns false if the process is stopping. The trial of an earlier attempt continues, and outlasts a stop. */
-    synchronized boolean beginTrial(FileSet files, String token) throws IOException {
-        if (isStopping) {
-            return false;
-        }
-        DistributedLock trial = trial(files, token).ttl(YEAR);
+    /**
+     * Ensures that this host has the trial of these files.
+     *
+     * @return the new trial, or null if that of an earlier attempt continues
+     */
+    @Nullable
+    Held beginTrial(FileSet files, String token) throws IOException {
+        DistributedLock trial =
+                client.lock(trials + files.id()).value(host + suffix(token)).ttl(YEAR);
         Held acquired = trial.tryAcquire().orElse(null);
         if (acquired == null) {
             Holder earlier = trial.holder()
                     .filter(holder -> isOwn(holder, token))
                     .orElseThrow(() -> new IOException("another host is trying revision " + files.revision()));
-            if (earlier.ttl().compareTo(DOUBT) > 0) {
-                return true;
+            if (earlier.ttl().compareTo(YEAR) < 0) { // A stopped pull of 0.8.0 can leave one that expires soon.
+                client.endLease(earlier.fence());
+                var unused = beginTrial(files, token);
             }
-            client.endLease(earlier.fence());
-            return beginTrial(files, token);
         }
-        openTrial = acquired;
-        return true;
+        return acquired;
     }
 
-    private DistributedLock trial(FileSet files, String token) {
-        return client.lock(trials + files.id()).value(host + suffix(token));
-    }
-
-    /** Releases the trial now, because a kill may follow before the reload ends, and this host may never return. */
-    synchronized void stop() {
-        isStopping = true;
-        var unused = abandonTrial();
-    }
-
-    /** Releases a trial that has shown nothing about its files. Returns false if that has failed. */
-    synchronized boolean abandonTrial() {
-        if (openTrial != null) {
-            try {
-                client.endLease(openTrial.fence());
-            } catch (BalsaException failure) {
-                report.accept("other hosts may hold this change back until you run 'balsa lease revoke "
-                        + openTrial.fence() + "': " + failure.getMessage());
-                return false;
-            }
-            openTrial = null;
-        }
-        return true;
-    }
-
-    /** Keeps the trial after a failed reload. During a shutdown, it keeps it only for {@link #DOUBT}. */
-    synchronized void failTrial(FileSet files, String token) {
-        openTrial = null;
-        if (isStopping) {
-            var unused = trial(files, token).ttl(DOUBT).tryAcquire();
+    /** Releases a trial whose files were never installed. Returns false if that has failed. */
+    boolean abandon(Held trial) {
+        try {
+            client.endLease(trial.fence());
+            return true;
+        } catch (BalsaException failure) {
+            reporter.print(failure.getMessage() + "; other hosts may hold this change back until you run: "
+                    + reporter.revokeCommand(trial.fence()));
+            return false;
         }
     }
 
     /** Releases all trials of this host, including those of earlier processes. */
-    synchronized void endTrials(@Nullable String token) {
+    void endTrials(@Nullable String token) {
         for (Holder trial : client.locks(trials)) {
             if (isOwn(trial, token)) {
                 client.endLease(trial.fence());
             }
         }
-        openTrial = null;
     }
 
     private static boolean isOwn(Holder trial, @Nullable String token) {

@@ -14,14 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -32,16 +30,7 @@ import org.jspecify.annotations.Nullable;
  * before the version becomes visible, and distinguishes its files from those that other programs add afterwards.
  */
 final class StoredVersion {
-    /** The result of the check while a version was installed. */
-    enum CheckResult {
-        PASSED,
-        FAILED,
-        /** It has failed, but is not known to pass any installed files. */
-        INCONCLUSIVE
-    }
-
     private static final String MANIFEST = "manifest";
-    private static final String CHECK = "check";
 
     private final Path home;
     private final Path files;
@@ -114,26 +103,6 @@ final class StoredVersion {
             Renames.atomically(nextPart.next(), resolve(name));
         }
         PrivateFiles.flushAll(created);
-    }
-
-    void recordCheck(CheckResult result, String command) throws IOException {
-        PrivateFiles.writeAtomically(home, CHECK, result.name() + " " + command.hashCode());
-    }
-
-    boolean wasCheckedBy(String command) throws IOException {
-        return checkRecord().endsWith(" " + command.hashCode());
-    }
-
-    private String checkRecord() throws IOException {
-        Path record = home.resolve(CHECK);
-        return Files.exists(record) ? Files.readString(record) : "";
-    }
-
-    Optional<CheckResult> checkResult() throws IOException {
-        String text = checkRecord();
-        return Arrays.stream(CheckResult.values())
-                .filter(result -> text.startsWith(result.name()))
-                .findAny();
     }
 
     /** Reads the files that still exist. */

@@ -16,7 +16,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -38,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * ..balsa/7                     the current {@link StoredVersion}
  * </pre>
  *
- * <p>New links are created before the switch, and obsolete ones are deleted after it. Meanwhile they are broken, so each
- * file appears or disappears exactly at the switch.
+ * <p>The top-level links are created and deleted after the switch, so a watcher can read a new file as soon as its link appears.
+ * If a kill comes between the two, the next start completes the links.
  *
  * <p>A program that walks the directory also finds every other version in it. A new one is therefore written only for an
  * immediate switch, and the old one is deleted after a short grace period for its readers (ADR 46).
@@ -78,7 +77,7 @@ final class TargetDirectory implements AutoCloseable {
         lockFileKey = fileKey(lock);
     }
 
-    /** Opens or creates the directory, excludes other pulls, and removes the remains of an interrupted switch. */
+    /** Opens or creates the directory, excludes other pulls, and completes or removes an interrupted switch. */
     static TargetDirectory open(Path path, Duration grace) throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, FileModes.initial(path, "rwxr-xr-x"));
@@ -100,7 +99,6 @@ final class TargetDirectory implements AutoCloseable {
 
     private void recover() throws IOException {
         CheckCopy.deleteAbandoned(state);
-        deleteObsoleteLinks();
         for (long number : numbers()) {
             if (number < currentNumber() && StoredVersion.isSealed(home(number))) {
                 Instant switched = Files.getLastModifiedTime(root.resolve(DATA), NOFOLLOW_LINKS)
@@ -128,7 +126,8 @@ final class TargetDirectory implements AutoCloseable {
     /** Throws rather than create the directory again, without the owner and mode that the service needs. */
     void requireNotLost() throws IOException {
         if (isLost()) {
-            throw new IOException(root + " was deleted or replaced; start the pull again");
+            throw new IOException(
+                    root + " was deleted or replaced; check its group and mode, and start this pull again");
         }
     }
 
@@ -174,9 +173,17 @@ final class TargetDirectory implements AutoCloseable {
                 && current.topLevel().stream().allMatch(this::isOwnLink);
     }
 
-    /** Throws if a foreign file would block the switch to these files. */
+    /** Throws if the switch to these files would replace or hide a foreign file. */
     void requireNoConflict(FileSet wanted) throws IOException {
-        var unused = missingLinks(new StoredVersion(state, wanted.files().keySet()));
+        Path hidden = linkedVersion() == null || current == null ? null : current.foreignFile();
+        if (hidden != null) {
+            throw foreign(hidden);
+        }
+        for (Path name : new StoredVersion(state, wanted.files().keySet()).topLevel()) {
+            if (!isOwnLink(name) && Files.exists(root.resolve(name), NOFOLLOW_LINKS)) {
+                throw foreign(name);
+            }
+        }
     }
 
     /** Writes the files and switches to them. Even after a failure, {@link #current} is the version in use. */
@@ -186,20 +193,14 @@ final class TargetDirectory implements AutoCloseable {
         long number = Math.max(currentNumber(), numbers.isEmpty() ? 0 : numbers.last()) + 1;
         StoredVersion next = new StoredVersion(home(number), wanted.files().keySet());
         next.write(wanted, current);
-        List<Path> missing = missingLinks(next);
+        requireNoConflict(wanted);
         next.seal();
-        Path link = prepareLink(next);
-        for (Path name : missing) {
-            Files.createSymbolicLink(root.resolve(name), DATA.resolve(name));
-        }
-        if (!missing.isEmpty()) {
-            PrivateFiles.flush(root);
-        }
-        Renames.atomically(link, root.resolve(DATA));
+        Renames.atomically(prepareLink(next), root.resolve(DATA));
         if (current != null) {
             retire(current.home(), grace);
         }
         current = next;
+        createMissingLinks();
         deleteObsoleteLinks();
         PrivateFiles.flush(root);
     }
@@ -214,22 +215,6 @@ final class TargetDirectory implements AutoCloseable {
 
     private void retire(Path home, Duration time) {
         retired.put(home, System.nanoTime() + time.toNanos());
-    }
-
-    /** Returns the links to create for a version. Throws if the switch would replace or hide a foreign file. */
-    private List<Path> missingLinks(StoredVersion next) throws IOException {
-        Path hidden = linkedVersion() == null || current == null ? null : current.foreignFile();
-        if (hidden != null) {
-            throw foreign(hidden);
-        }
-        List<Path> missing =
-                next.topLevel().stream().filter(name -> !isOwnLink(name)).toList();
-        for (Path name : missing) {
-            if (Files.exists(root.resolve(name), NOFOLLOW_LINKS)) {
-                throw foreign(name);
-            }
-        }
-        return missing;
     }
 
     private IOException foreign(Path name) {
@@ -263,7 +248,7 @@ final class TargetDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes the broken links, and the versions that are neither current nor in their grace period. */
+    /** Completes the links, and deletes the versions that are neither current nor in their grace period. */
     void cleanUp() throws IOException {
         long now = System.nanoTime();
         retired.values().removeIf(end -> end - now <= 0);
@@ -280,12 +265,25 @@ final class TargetDirectory implements AutoCloseable {
                 version.deleteHome();
             }
         }
+        createMissingLinks(); // On a full disk, this needs the space of the deleted versions.
     }
 
-    /** Replaces the link with an equal one. A program that watches the top level, and walks the rest, then reads it again. */
+    /**
+     * Replaces {@code ..data} with an equal link, to notify the programs that watch only the top level. Those that walk the whole
+     * directory have found both versions at the switch, and must read it again now that the old one is gone.
+     */
     private void announce() throws IOException {
         if (current != null && Files.isSymbolicLink(root.resolve(DATA))) {
             Renames.atomically(prepareLink(current), root.resolve(DATA));
+        }
+    }
+
+    private void createMissingLinks() throws IOException {
+        for (Path name : current == null ? Set.<Path>of() : current.topLevel()) {
+            Path target = DATA.resolve(name);
+            if (Files.notExists(root.resolve(name), NOFOLLOW_LINKS) && Files.exists(root.resolve(target))) {
+                Files.createSymbolicLink(root.resolve(name), target);
+            }
         }
     }
 

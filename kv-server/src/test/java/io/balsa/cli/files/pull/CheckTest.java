@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A check protects the installed files, and never blocks their repair. */
+/** A check protects the installed files, and a person can always repair them. */
 @Tag("extended")
 final class CheckTest extends SharedServer {
     @TempDir
@@ -35,16 +35,50 @@ final class CheckTest extends SharedServer {
         pull().exits(0);
     }
 
+    /** Returns a check that reads the installed file, as it would through an absolute include. */
+    private String checkOfInstalledFile() {
+        return "! grep -q typo " + directory.resolve("a");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"true", "! grep -q typo $BALSA_DIR/a"})
-    void fixPassesACheckThatSecretlyReadsTheInstalledFiles(String reload) throws IOException {
-        Path script = Files.writeString(outside.resolve("check"), "! grep -q typo " + directory.resolve("a"));
-        String[] options = {"--check", "sh " + script, "--reload", reload};
-        long typo = server.put("p/a", "typo");
-        pull(options).exits(reload.equals("true") ? 0 : 7).prints("--to " + (typo - 1));
+    @ValueSource(strings = {"include ", "#includedir "})
+    void fixPassesAfterAFailedReloadOfFilesThatNameTheDirectory(String directive) {
+        String[] options = {"--check", checkOfInstalledFile(), "--reload", "! grep -q typo $BALSA_DIR/a"};
+        server.put("p/a", "typo", "p/main", "# A comment\n" + directive + directory);
+        pull(options).exits(7);
         server.put("p/a", "fixed");
         pull(options).exits(0).prints("switching anyway");
         assertThat(directory.resolve("a")).hasContent("fixed");
+    }
+
+    @Test
+    void withoutAFailedReloadTheFixNeedsThePrintedCommand() throws IOException {
+        String[] options = {"--check", checkOfInstalledFile(), "--reload", "true secret"};
+        server.put("p/a", "typo", "p/main", directory + "/a");
+        pull(options).exits(0);
+        server.put("p/a", "fixed");
+        Run rejected = pull(options).exits(3);
+        assertThat(rejected.err()).doesNotContain("secret");
+        assertThat(directory.resolve("a")).hasContent("typo");
+        server.follow(rejected, "pull").exits(0);
+        assertThat(directory.resolve("a")).hasContent("fixed");
+    }
+
+    @Test
+    void checkThatFailsOnAllFilesStillRejectsAfterAFailedReload() {
+        server.put("p/a", "# " + directory);
+        pull("--reload", "false").exits(7);
+        server.put("p/a", "typo", "p/main", directory + "/a");
+        pull("--check", "false", "--reload", "true").exits(3);
+        assertThat(directory.resolve("main")).doesNotExist();
+    }
+
+    @Test
+    void checkRunsOncePerChange() {
+        Path log = outside.resolve("log");
+        server.put("p/a", "next");
+        pull("--check", "cat $BALSA_DIR/a >>" + log).exits(0);
+        assertThat(log).hasContent("next");
     }
 
     @Test
@@ -59,9 +93,17 @@ final class CheckTest extends SharedServer {
     }
 
     @Test
-    void similarPathCausesNoWarning() {
-        server.put("p/a", directory + "2/a /other" + directory);
+    void similarPathOrCommentCausesNoWarning() {
+        server.put("p/a", directory + "2/a /other" + directory + "\n\t#ServerRoot " + directory);
         assertThat(pull("--check", "true").exits(0).err()).isEmpty();
+    }
+
+    @Test
+    void watchWarnsOnceOfTheSameFile() {
+        server.put("p/unused", directory + "/a");
+        Run run = pull("--watch", "--check", "true").prints("switched");
+        run.prints("switched to revision " + server.put("p/a", "next")).stop();
+        assertThat(run.err()).containsOnlyOnce("by its absolute path");
     }
 
     @Test
@@ -89,7 +131,7 @@ final class CheckTest extends SharedServer {
 
     @Test
     void workingCheckStillRejectsAfterAFailedReload() {
-        server.put("p/a", "next");
+        server.put("p/a", "next", "p/main", directory + "/a");
         pull("--reload", "false").exits(7);
         server.put("p/a", "typo");
         pull("--check", "! grep -q typo $BALSA_DIR/a", "--reload", "true").exits(3);

@@ -35,6 +35,8 @@ final class InterruptedSwitchTest {
             Map.of("same", "0", "changed", "1", "gone", "1", "x", "1", "y/a", "1");
     private static final Map<String, String> NEW =
             Map.of("same", "0", "changed", "2", "added", "2", "x/a", "2", "y", "2");
+    /** The state between the switch and the link of the added file. */
+    private static final Map<String, String> UNLINKED = Map.of("same", "0", "changed", "2", "x/a", "2", "y", "2");
 
     @TempDir
     Path directory;
@@ -80,11 +82,15 @@ final class InterruptedSwitchTest {
                 install(root, OLD);
                 install(root, OLD);
                 wasInterrupted = reachesFault(root, "/^" + call + "(at2?)?$", fault + ":when=" + nth);
-                assertThat(readable(root)).as("%s", root).isIn(OLD, NEW);
+                assertThat(readable(root)).as("%s", root).isIn(OLD, UNLINKED, NEW);
+                assertThat(Files.isSymbolicLink(root.resolve("added")))
+                        .as("a new link is never broken")
+                        .isEqualTo(Files.exists(root.resolve("added")));
                 if (wasInterrupted) {
                     outcomes.add(readable(root));
                 }
                 TargetDirectory.open(root, Duration.ZERO).close();
+                assertThat(readable(root)).as("%s", root).isIn(OLD, NEW);
                 assertThat(root.toFile().listFiles()).as("no broken links").allMatch(File::exists);
                 assertThat(Walk.contents(root)).as("a walk finds one version").isEqualTo(readable(root));
                 install(root, NEW);
@@ -94,7 +100,7 @@ final class InterruptedSwitchTest {
                         .hasSize(2);
             }
         }
-        assertThat(outcomes).hasSize(2);
+        assertThat(outcomes).hasSize(3);
     }
 
     private boolean reachesFault(Path root, String calls, String fault) throws Exception {

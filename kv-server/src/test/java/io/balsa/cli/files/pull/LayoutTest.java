@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -103,6 +104,29 @@ final class LayoutTest extends SharedServer {
         assertThat(Walk.contents(directory)).isEqualTo(Map.of("a", "same"));
         assertThat(directory.resolve("..balsa/2/files/a")).hasContent("same");
         assertThat(Files.getAttribute(directory.resolve("a"), "unix:nlink")).isEqualTo(1);
+    }
+
+    @Test
+    void resultOfACheckThat080StoredIsIgnoredAndDeleted() throws IOException {
+        server.put("p/a", "1", "p/main", directory + "/a");
+        pull().exits(0);
+        write("..balsa/1/check", "FAILED " + "false".hashCode());
+        server.put("p/a", "2");
+        pull("--check", "false").exits(3);
+        pull().exits(0);
+        assertThat(directory.resolve("..balsa/1")).doesNotExist();
+    }
+
+    @Test
+    void nextStartCreatesAMissingLinkWithoutTheCluster() throws IOException {
+        server.put("p/a", "1", "p/deleted", "1");
+        pull().exits(0);
+        for (String name : List.of("a", "deleted", "..data/deleted")) {
+            Files.delete(directory.resolve(name));
+        }
+        TargetDirectory.open(directory, Duration.ZERO).close();
+        assertThat(directory.resolve("a")).hasContent("1");
+        assertThat(directory.toFile().list()).containsOnly("..balsa", "..data", "a");
     }
 
     @Test

@@ -195,43 +195,27 @@ final class PullFaultsTest {
     }
 
     @Test
-    void stoppingTheServiceDuringAReloadHoldsNothingBack() throws Exception {
+    void reloadThatAStopKillsHoldsItsChangeBackUntilItSucceeds() throws Exception {
         Path other = installOnTwoHostsAndChange();
-        stopAll(startReload("true"));
-        server.start("pull", other, "--lock=web").exits(0);
-        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
-    }
-
-    @Test
-    void stoppingARepeatedReloadKeepsTheEarlierFailure() throws Exception {
-        Path other = installOnTwoHostsAndChange();
-        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
         stopAll(startReload("true"));
         server.start("pull", other, "--lock=web").exits(3);
-    }
-
-    @Test
-    void podThatIsKilledAfterItsGracePeriodHoldsNothingBack() throws Exception {
-        Path other = installOnTwoHostsAndChange();
-        Process pull = startReload("true");
-        pull.toHandle().destroy();
-        eventually(() -> assertThat(server.client.locks("web/")).isEmpty());
-        pull.destroyForcibly();
+        server.start("pull", host, "--lock=web", "--reload=true").exits(0);
         server.start("pull", other, "--lock=web").exits(0);
     }
 
     @Test
-    void reloadThatFailsDuringAStopHoldsItsChangeBackBriefly() throws Exception {
+    void reloadThatFailsAfterAStopHoldsItsChangeBack() throws Exception {
         Path other = installOnTwoHostsAndChange();
-        Process pull = startReload("false");
+        stopPull(startReload("false"));
+        server.start("pull", other, "--lock=web").exits(3);
+        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.YEAR);
+    }
+
+    /** Signals only the pull, and lets its reload end. */
+    private void stopPull(Process pull) throws IOException, InterruptedException {
         pull.toHandle().destroy();
-        eventually(() -> assertThat(server.client.locks("web/")).isEmpty());
         Files.delete(host.resolve("running"));
         assertThat(pull.waitFor()).isEqualTo(143);
-        server.start("pull", other, "--lock=web").exits(3);
-        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.DOUBT);
-        server.start("pull", host, "--lock=web", "--reload=false").exits(7);
-        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.YEAR);
     }
 
     @ParameterizedTest

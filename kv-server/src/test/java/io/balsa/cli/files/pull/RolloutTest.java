@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.FilesServer.Run;
 import io.balsa.cli.files.SharedServer;
+import io.balsa.cli.support.CommandText;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
+import io.balsa.client.Holder;
 import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +52,10 @@ final class RolloutTest extends SharedServer {
                         .toArray(String[]::new));
     }
 
+    private static Reporter reporter(Consumer<String> output) {
+        return new Reporter(server.client, new CommandText("pull", List.of(), Map.of()), output);
+    }
+
     private Run failOnFirstHost() {
         server.put("p/a", "bad");
         return pull("first", "--watch").prints("failed: exit code 1");
@@ -72,7 +79,8 @@ final class RolloutTest extends SharedServer {
     void hostsThatRequestTheLockSimultaneouslyReportItsHolder() {
         List<String> messages = new CopyOnWriteArrayList<>();
         List<RolloutLock> locks = Stream.of("a", "b", "c", "d")
-                .map(host -> new RolloutLock(server.client, "web", host, RolloutLock.YEAR, () -> {}, messages::add))
+                .map(host -> new RolloutLock(
+                        server.client, "web", host, RolloutLock.YEAR, () -> {}, reporter(messages::add)))
                 .toList();
         try {
             locks.stream()
@@ -124,12 +132,46 @@ final class RolloutTest extends SharedServer {
     }
 
     @Test
-    void operatorCanOverrideATrial() {
+    void operatorCanOverrideATrial() throws IOException {
         failOnFirstHost().stop();
-        long trial = server.client.locks("web/").get(0).fence();
-        assertThat(pull("second").exits(3).err()).contains("'balsa lease revoke " + trial + "'");
-        server.node.balsa("lease", "revoke", String.valueOf(trial));
+        server.follow(pull("second").exits(3), "lease").exits(0);
         pull("second").exits(7);
+    }
+
+    @Test
+    void failedReloadRenewsAShortTrialOf080() {
+        failOnFirstHost().stop();
+        Holder trial = server.client.locks("web/").get(0);
+        server.client.endLease(trial.fence());
+        assertThat(server.client
+                        .lock(trial.name())
+                        .value(trial.value())
+                        .ttl(Duration.ofHours(1))
+                        .tryAcquire())
+                .isPresent();
+        pull("first").exits(7);
+        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.YEAR);
+    }
+
+    @Test
+    void stoppedPullBeginsNoSwitch() throws Exception {
+        server.put("p/a", "next");
+        Semaphore lockEvents = new Semaphore(0);
+        try (BalsaClient client = server.node.client().build();
+                TargetDirectory target = TargetDirectory.open(directory.resolve("first"), Duration.ZERO);
+                Puller puller = new Puller(
+                        new PrefixSource(client, new FilePrefix("p/"), () -> {}, reporter(message -> {})),
+                        target,
+                        new Hooks(),
+                        new RolloutLock(
+                                client, "web", "first", RolloutLock.YEAR, lockEvents::release, reporter(message -> {})),
+                        reporter(message -> {}))) {
+            assertThat(puller.step()).isNull();
+            lockEvents.acquire();
+            puller.stop();
+            assertThat(puller.step()).isNull();
+        }
+        assertThat(directory.resolve("first/a")).hasContent("good");
     }
 
     @Test
@@ -181,12 +223,17 @@ final class RolloutTest extends SharedServer {
                         .build();
                 TargetDirectory target = TargetDirectory.open(directory.resolve("second"), Duration.ZERO);
                 Puller puller = new Puller(
-                        new PrefixSource(lagging, new FilePrefix("p/"), () -> {}, message -> {}),
+                        new PrefixSource(lagging, new FilePrefix("p/"), () -> {}, reporter(message -> {})),
                         target,
                         new Hooks(),
                         new RolloutLock(
-                                server.client, "web", "second", RolloutLock.YEAR, lockEvents::release, message -> {}),
-                        message -> {})) {
+                                server.client,
+                                "web",
+                                "second",
+                                RolloutLock.YEAR,
+                                lockEvents::release,
+                                reporter(message -> {})),
+                        reporter(message -> {}))) {
             assertThat(puller.step()).isNull();
             stalled.set(true);
             server.put("p/a", "fixed");

@@ -19,7 +19,7 @@ final class Walk {
             for (Path path : paths.sorted().toList()) {
                 String name = root.relativize(path).toString();
                 if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
-                        && !name.matches("\\.\\.balsa/(lock|reload-pending|\\d+/(manifest|check))")) {
+                        && !name.matches("\\.\\.balsa/(lock|reload-pending|\\d+/manifest)")) {
                     found.merge(
                             name.replaceFirst("^\\.\\.balsa/\\d+/files/", ""),
                             Files.readString(path),
