@@ -12,6 +12,7 @@ import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Revision;
@@ -77,8 +78,9 @@ public final class RollbackCommand extends ClientCommand {
 
     @Option(
             names = "--files",
-            description = "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
-                    + " Spring applications wait for the last one.")
+            description =
+                    "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
+                            + " Spring applications wait for the last one. A revision at which a push or rollback was incomplete is rejected.")
     private boolean files;
 
     private long skipped;
@@ -95,13 +97,13 @@ public final class RollbackCommand extends ClientCommand {
         RevisionView target = to.view(client, line().getErr());
         RevisionView current = client.history().pin();
         Markers markers = null;
-        FileRollback tree = prefix == null ? null : new FileRollback(client, prefix);
+        FileRollback tree = prefix == null ? null : new FileRollback(client, prefix, commandTo(target.revision()));
         if (tree != null && (files || tree.hasHadMarker())) {
             markers = tree.markers(current);
-            target = tree.complete(target, line().getErr());
+            tree.requireComplete(target, keys.compare(client, current, target));
         }
         try (WritePlan plan = new WritePlan()) {
-            if (!prepare(client, keys.compare(client, current, target), markers != null, plan)) {
+            if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
             PlanWriter writer = new PlanWriter(client, options, "rolled back", plan);
@@ -138,11 +140,12 @@ public final class RollbackCommand extends ClientCommand {
             line().getErr().println("balsa: cancelled; nothing was rolled back");
             return ExitCodes.NOT_APPLIED;
         }
-        return apply(writer, scope);
+        return apply(writer, scope, revision);
     }
 
     /** Prints the changes and adds them to the plan. Returns false if one of them cannot be written. */
-    private boolean prepare(BalsaClient client, Differences differences, boolean holdsFiles, WritePlan plan)
+    private boolean prepare(
+            BalsaClient client, Differences differences, long revision, boolean holdsFiles, WritePlan plan)
             throws IOException {
         DifferencePrinter printer = review.printer(line().getOut(), json());
         LeaseCheck leases = new LeaseCheck(client);
@@ -152,7 +155,8 @@ public final class RollbackCommand extends ClientCommand {
                     continue;
                 }
                 throw new IOException("a push or rollback of files under this prefix is incomplete, now or at the"
-                        + " target revision; add --files; nothing was rolled back");
+                        + " target revision; nothing was rolled back; run: "
+                        + commandTo(revision).with("--files"));
             }
             KeyValue restored = next.after();
             Optional<String> obstacle = leases.obstacle(restored == null ? 0 : restored.lease());
@@ -188,22 +192,30 @@ public final class RollbackCommand extends ClientCommand {
         return !atomic;
     }
 
-    private int apply(PlanWriter writer, String scope) throws IOException {
+    private int apply(PlanWriter writer, String scope, long revision) throws IOException {
         try {
-            writer.apply();
+            writer.apply(text -> line().getErr().println("balsa: warning: " + text));
         } catch (BalsaException failure) {
-            if (!writer.hasWritten()) {
-                throw failure;
+            String message = ExitCodes.oneLine(failure.getMessage());
+            if (writer.hasWritten()) {
+                message = "the rollback is incomplete: " + message + "; "
+                        + (failure instanceof UnknownOutcomeException ? "at least " : "") + "the first "
+                        + writer.applied() + " of " + writer.writes() + " keys were rolled back";
             }
-            line().getErr()
-                    .println("balsa: the rollback is incomplete: " + ExitCodes.oneLine(failure.getMessage()) + "; "
-                            + (failure instanceof UnknownOutcomeException ? "at least " : "") + "the first "
-                            + writer.applied() + " of " + writer.writes() + " keys were rolled back; run the command"
-                            + " again to review the rest, or undo it with --to " + writer.undoRevision());
+            String undo = writer.canBeUndone()
+                    ? "; to undo it, run: " + commandTo(writer.undoRevision()).without("--yes")
+                    : "";
+            line().getErr().println("balsa: " + message + "; to try again, run: " + commandTo(revision) + undo);
             return ExitCodes.of(failure);
         }
-        summarize("rolled back " + scope + skippedText() + "; undo this with --to " + writer.undoRevision(), writer);
+        String undo = writer.canBeUndone() ? "; undo this with --to " + writer.undoRevision() : "";
+        summarize("rolled back " + scope + skippedText() + undo, writer);
         return ExitCodes.OK;
+    }
+
+    /** Returns this command with a revision as its target. A time such as {@code 15m} would later select another one. */
+    private CommandText commandTo(long revision) {
+        return CommandText.of(line()).without("--to").with("--to", Long.toString(revision));
     }
 
     private String skippedText() {

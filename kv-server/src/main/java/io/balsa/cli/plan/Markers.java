@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that tell readers of files to wait, because a change of several transactions is incomplete (ADR 47).
@@ -22,36 +24,17 @@ public final class Markers {
     public static final String SUFFIX = "/..balsa/incomplete";
 
     private final String prefix;
-    private final List<KeyValue> existing;
-    private final long firstRevision;
-    private final long lastRevision;
+    private final Map<Key, KeyValue> existing = new HashMap<>();
 
-    /**
-     * Prepares a change of the keys with a prefix. It takes over the markers among {@code entries}.
-     *
-     * @throws IOException if one of them belongs to a change of a wider prefix, which this one cannot complete
-     */
-    public Markers(String prefix, Collection<KeyValue> entries) throws IOException {
+    /** Prepares a change of the keys with a prefix. It takes over the markers of the changes that it completes. */
+    public Markers(String prefix, List<IncompleteChange> completed) {
         this.prefix = prefix;
-        this.existing = entries.stream().filter(entry -> isMarker(entry.key())).toList();
-        this.firstRevision =
-                existing.stream().mapToLong(KeyValue::createRevision).min().orElse(Long.MAX_VALUE);
-        this.lastRevision =
-                existing.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
-        for (KeyValue marker : existing) {
-            if (prefix.startsWith(marker.valueText()) && !prefix.equals(marker.valueText())) {
-                throw new IOException(describe(marker) + "; wait for it, repeat it, or roll back that prefix");
-            }
-        }
+        completed.forEach(change -> change.markers().forEach(marker -> existing.put(marker.key(), marker)));
     }
 
     public static boolean isMarker(Key key) {
         String text = key.text();
         return text != null && text.endsWith(SUFFIX);
-    }
-
-    public static String describe(KeyValue marker) {
-        return "a push or rollback of '" + Values.escaped(marker.valueText()) + "' is incomplete";
     }
 
     /** Returns the directory that contains a file, or that a marker marks, with a trailing slash. */
@@ -64,14 +47,15 @@ public final class Markers {
         return Key.of((prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix) + SUFFIX);
     }
 
-    /** Returns whether an earlier change is incomplete. */
+    /** Returns whether this change takes over an earlier one. */
     public boolean exist() {
         return !existing.isEmpty();
     }
 
-    /** Returns whether an entry was written between the first and the last transaction of the incomplete change. */
-    public boolean cover(KeyValue entry) {
-        return firstRevision <= entry.modRevision() && entry.modRevision() <= lastRevision;
+    /** Returns the value that a marker had before this change, or null if it is new. */
+    byte @Nullable [] earlierValue(Key key) {
+        KeyValue earlier = existing.get(key);
+        return earlier == null ? null : earlier.valueBytes();
     }
 
     Key root() {
@@ -92,7 +76,7 @@ public final class Markers {
                 revisions.put(Key.of(key.substring(0, key.lastIndexOf('/')) + SUFFIX), 0L);
             }
         });
-        existing.forEach(marker -> revisions.put(marker.key(), marker.modRevision()));
+        existing.forEach((key, marker) -> revisions.put(key, marker.modRevision()));
         return revisions;
     }
 }

@@ -1,36 +1,46 @@
 package io.balsa.cli.plan;
 
+import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.PreconditionFailedException;
+import io.balsa.client.SpaceQuotaException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnCondition;
 import io.balsa.client.TxnOperation;
 import io.balsa.client.TxnResult;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a plan. Every write is conditional on the revision that its key had when the plan was made. */
 public final class PlanWriter {
     private final BalsaClient client;
-    private final CallOption[] options;
     private final String participle;
     private final WritePlan plan;
 
+    private CallOption[] options;
     private @Nullable Markers markers;
     private @Nullable PrefixGuard guard;
     /** The current revision of each marker, or 0 before it is written. */
     private SortedMap<Key, Long> markerRevisions = new TreeMap<>();
+
+    /** The markers that this change has written. */
+    private final Set<Key> writtenMarkers = new HashSet<>();
+    /** Whether the servers have rejected a marker for lack of space, so that a transaction went without it. */
+    private boolean isStoreFull;
 
     private long applied;
     private long firstRevision;
@@ -69,53 +79,92 @@ public final class PlanWriter {
         if (markers == null) {
             return plan.transactions();
         }
-        return markerBatches(markers, markers.value()).size()
+        Markers marks = markers;
+        return markerBatches(marks, markerRevisions.keySet(), key -> marks.value())
+                        .size()
                 + forEachMarkedBatch(batch -> {})
-                + markerBatches(markers, null).size();
+                + markerBatches(marks, markerRevisions.keySet(), key -> null).size();
     }
 
     /**
-     * Commits the transactions in order, and stops at the first one that fails.
+     * Commits the transactions in order, and stops at the first one that fails. If that precedes the plan's first write, it
+     * withdraws its markers.
      *
      * @throws PreconditionFailedException if a key was changed or a lease ended after the plan was made
      */
-    public void apply() throws IOException {
+    public void apply(Consumer<String> warn) throws IOException {
         if (markers != null) {
-            applyBetween(markers);
+            applyBetween(markers, warn);
             return;
         }
         Batches batches = new Batches(WritePlan.KEYS_MAX, batch -> {
-            commit(batch, true);
+            commit(batch, batch, true);
             applied += batch.size();
         });
         plan.forEach(batches);
         batches.flush();
     }
 
-    private void applyBetween(Markers marks) throws IOException {
-        for (List<Write> batch : markerBatches(marks, marks.value())) {
-            commitWithRoot(marks.root(), marks.value(), batch, !hasWritten());
+    private void applyBetween(Markers marks, Consumer<String> warn) throws IOException {
+        try {
+            for (List<Write> batch : markerBatches(marks, markerRevisions.keySet(), key -> marks.value())) {
+                commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());
+            }
+            if (plan.transactions() > 1 && markerRevisions.containsValue(0L)) {
+                warn.accept("the store is full, so 'balsa pull' and Spring applications cannot be made to wait, and can"
+                        + " see a part of these deletions");
+            }
+            var unused = forEachMarkedBatch(batch -> {
+                commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());
+                applied += batch.size();
+            });
+        } catch (BalsaException failure) {
+            throw applied == 0 && hasWritten() ? withdraw(marks, failure) : failure;
         }
-        var unused = forEachMarkedBatch(batch -> {
-            commitWithRoot(marks.root(), marks.value(), batch, false);
-            applied += batch.size();
-        });
-        List<List<Write>> deletions = markerBatches(marks, null);
-        for (int i = 0; i < deletions.size(); i++) {
-            commitWithRoot(marks.root(), i == deletions.size() - 1 ? null : marks.value(), deletions.get(i), i == 0);
+        finish(marks, markerRevisions.keySet(), key -> null, true);
+    }
+
+    /**
+     * Returns the markers to their earlier state, and returns the failure to report. This is safe even after an unknown outcome:
+     * the plan's first transaction and this one both compare and write the root, so only one of them can succeed.
+     */
+    private BalsaException withdraw(Markers marks, BalsaException failure) {
+        if (isStoreFull && !(failure instanceof NotAppliedException)) {
+            return failure; // That transaction did not write the root.
+        }
+        options = new CallOption[0]; // The failure may be the loss of the lock.
+        try {
+            finish(marks, writtenMarkers, marks::earlierValue, false);
+        } catch (BalsaException alsoFailed) {
+            failure.addSuppressed(alsoFailed);
+            return failure;
+        }
+        lastRevision = 0;
+        String message = failure.getMessage() + "; nothing was " + participle;
+        return ExitCodes.of(failure) == ExitCodes.CONDITION_FAILED
+                ? new PreconditionFailedException(message, 0)
+                : new NotAppliedException(failure.code(), message);
+    }
+
+    /** Gives markers their final values, the root last. A null value deletes one. */
+    private void finish(Markers marks, Set<Key> keys, Function<Key, byte @Nullable []> values, boolean isGuarded) {
+        List<List<Write>> batches = markerBatches(marks, keys, values);
+        for (int i = 0; i < batches.size(); i++) {
+            byte[] rootValue = i == batches.size() - 1 ? values.apply(marks.root()) : marks.value();
+            commitWithRoot(marks.root(), rootValue, batches.get(i), isGuarded && i == 0, true);
         }
     }
 
-    /** Returns at least one batch, which write or delete all markers except the root. */
-    private List<List<Write>> markerBatches(Markers marks, byte @Nullable [] value) {
+    /** Returns at least one batch, which write or delete these markers except the root. */
+    private List<List<Write>> markerBatches(Markers marks, Set<Key> keys, Function<Key, byte @Nullable []> values) {
         List<List<Write>> all = new ArrayList<>();
         Batches batches = new Batches(WritePlan.KEYS_MAX - 1, all::add);
         Key root = marks.root();
-        for (Map.Entry<Key, Long> marker : markerRevisions.entrySet()) {
-            if (!marker.getKey().equals(root)) {
-                batches.accept(new Write(marker.getKey(), marker.getValue(), 0, value, 0));
+        markerRevisions.forEach((key, revision) -> {
+            if (keys.contains(key) && !key.equals(root)) {
+                batches.accept(new Write(key, revision, 0, values.apply(key), 0));
             }
-        }
+        });
         batches.flush();
         return all.isEmpty() ? List.of(List.of()) : all;
     }
@@ -137,12 +186,35 @@ public final class PlanWriter {
         return batches.count();
     }
 
-    private void commitWithRoot(Key root, byte @Nullable [] value, List<Write> batch, boolean isGuarded) {
+    /**
+     * Commits a batch together with a write of the root.
+     *
+     * @param mayOmitPuts whether to commit only the deletions if the store is full; the root is still compared
+     */
+    private void commitWithRoot(
+            Key root, byte @Nullable [] value, List<Write> batch, boolean isGuarded, boolean mayOmitPuts) {
         List<Write> writes =
                 new ArrayList<>(List.of(new Write(root, markerRevisions.getOrDefault(root, 0L), 0, value, 0)));
         writes.addAll(batch);
-        commit(writes, isGuarded);
-        writes.forEach(write -> markerRevisions.replace(write.key(), lastRevision));
+        try {
+            commit(writes, writes, isGuarded);
+        } catch (SpaceQuotaException full) {
+            if (!mayOmitPuts) {
+                throw full;
+            }
+            isStoreFull = true;
+            List<Write> deletions =
+                    writes.stream().filter(write -> write.value() == null).toList();
+            if (!deletions.isEmpty()) {
+                commit(writes, deletions, isGuarded);
+            }
+            return;
+        }
+        for (Write write : writes) {
+            if (markerRevisions.replace(write.key(), lastRevision) != null) {
+                writtenMarkers.add(write.key());
+            }
+        }
     }
 
     /** Returns whether a transaction is known to have been applied. */
@@ -160,18 +232,23 @@ public final class PlanWriter {
         return firstRevision - 1;
     }
 
+    /** Returns whether a rollback can undo the writes. It cannot return to an earlier change that was incomplete. */
+    public boolean canBeUndone() {
+        return hasWritten() && (markers == null || !markers.exist());
+    }
+
     public long lastRevision() {
         return lastRevision;
     }
 
-    private void commit(List<Write> writes, boolean isGuarded) {
-        Stream<TxnCondition> conditions = writes.stream().map(Write::condition);
+    private void commit(List<Write> compared, List<Write> writes, boolean isGuarded) {
+        Stream<TxnCondition> conditions = compared.stream().map(Write::condition);
         if (guard != null && isGuarded) {
             Key changed = guard.changedKey(client);
             if (changed != null) {
                 throw changed(changed);
             }
-            conditions = guard.conditions(writes);
+            conditions = guard.conditions(compared);
         }
         Txn txn = Txn.when(conditions.toArray(TxnCondition[]::new))
                 .then(writes.stream().map(Write::operation).toArray(TxnOperation[]::new));
@@ -182,7 +259,7 @@ public final class PlanWriter {
             throw failure.code().equals(LeaseCheck.LEASE_NOT_FOUND) ? conflict("the lease of a key ended") : failure;
         }
         if (!result.succeeded()) {
-            throw changed(guard == null ? changedKey(writes) : guard.changedKey(client));
+            throw changed(guard == null ? changedKey(compared) : guard.changedKey(client));
         }
         firstRevision = hasWritten() ? firstRevision : result.revision();
         lastRevision = result.revision();

@@ -41,6 +41,7 @@ public final class WritePlan implements AutoCloseable {
     private final Batches batches = new Batches(KEYS_MAX, batch -> {});
 
     private long writes;
+    private boolean hasPuts;
 
     /**
      * Creates the plan's temporary file, which only its owner can read. On Unix it is unlinked immediately, so no crash
@@ -57,6 +58,10 @@ public final class WritePlan implements AutoCloseable {
 
     public long writes() {
         return writes;
+    }
+
+    boolean onlyDeletes() {
+        return !hasPuts;
     }
 
     /** Returns the number of transactions that the writes need without {@link Markers}. */
@@ -79,6 +84,7 @@ public final class WritePlan implements AutoCloseable {
                 target == null ? 0 : target.lease());
         batches.accept(write);
         writes++;
+        hasPuts |= value != null;
 
         byte[] key = write.key().bytes();
         out.writeInt(key.length);

@@ -21,6 +21,15 @@ final class Exclusions {
         patterns = globs.stream().map(Exclusions::compile).toList();
     }
 
+    /** Returns the pattern that matches exactly this file or directory. */
+    static String patternFor(String name) {
+        return "/" + name.replaceAll("[*?\\[\\\\]", "\\\\$0");
+    }
+
+    boolean isEmpty() {
+        return patterns.isEmpty();
+    }
+
     /** Returns whether a name, or a directory that leads to it, is excluded. The name of a directory ends with a slash. */
     boolean match(String name) {
         return patterns.stream().anyMatch(pattern -> pattern.matcher(name).lookingAt());

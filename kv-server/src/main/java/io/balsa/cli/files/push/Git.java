@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -30,9 +31,12 @@ final class Git {
         return false;
     }
 
-    /** Returns the tracked files, including those of submodules. */
+    /** Returns the tracked files, including those of submodules, and the submodules themselves. */
     static Set<String> tracked(Path directory) throws IOException {
-        return list(directory, "--cached", "--recurse-submodules");
+        Set<String> names = new HashSet<>(list(directory, "--cached", "--recurse-submodules"));
+        names.addAll(
+                list(directory, "--cached")); // The first list omits a submodule that is initialized but not cloned.
+        return names;
     }
 
     /** Returns the ignored files. An ignored repository appears as its name with a slash. */

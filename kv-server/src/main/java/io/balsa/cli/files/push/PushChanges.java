@@ -4,9 +4,10 @@ import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;
+import io.balsa.cli.plan.IncompleteChange;
 import io.balsa.cli.plan.Markers;
-import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
+import io.balsa.cli.support.CommandText;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
@@ -15,6 +16,9 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which keys a push writes, deletes and keeps. */
@@ -27,15 +31,17 @@ final class PushChanges {
     private final FilePrefix prefix;
     private final Exclusions exclusions;
     private final boolean prune;
-    private final Markers markers;
     private final List<Decision> decisions = new ArrayList<>();
     private final Set<Key> fileKeys = new HashSet<>();
+    /** The files that remain although the directory lacks them, except for those with a lease. */
+    private final List<KeyValue> kept = new ArrayList<>();
+    /** The incomplete changes whose markers remain. */
+    private final List<IncompleteChange> untouched = new ArrayList<>();
 
-    PushChanges(FilePrefix prefix, Exclusions exclusions, boolean prune, Markers markers) {
+    PushChanges(FilePrefix prefix, Exclusions exclusions, boolean prune) {
         this.prefix = prefix;
         this.exclusions = exclusions;
         this.prune = prune;
-        this.markers = markers;
     }
 
     /** Compares two listings in key order. Throws unless the result of the push could be pulled. */
@@ -55,37 +61,75 @@ final class PushChanges {
                 }
             }
         }
+        result.stream()
+                .filter(entry -> !fileKeys.contains(entry.key()) && entry.lease() == 0)
+                .forEach(kept::add);
         prefix.newLimit().addAll(prefix.byName(result).values());
     }
 
-    private @Nullable String reasonToKeep(KeyValue extra) throws IOException {
-        if (isExcluded(extra)) {
+    private @Nullable String reasonToKeep(KeyValue extra) {
+        if (isExcluded(extra.key().text())) {
             return EXCLUDED;
         }
         if (extra.lease() != 0) {
             return "no file, but it has a lease";
         }
-        if (prune) {
-            return null;
-        }
-        if (markers.cover(extra)) {
-            throw new IOException("an incomplete push or rollback has written '"
-                    + Values.escaped(extra.key().toString()) + "', which this push would publish; wait for that"
-                    + " command, repeat it, roll back, or use --prune");
-        }
-        return "no file; --prune deletes it";
+        return prune ? null : "no file; --prune deletes it";
     }
 
-    private boolean isExcluded(KeyValue entry) {
-        String key = entry.key().text();
-        return key != null && exclusions.match(key.substring(prefix.text().length()));
+    private boolean isExcluded(@Nullable String key) {
+        return key != null
+                && key.length() > prefix.text().length()
+                && exclusions.match(key.substring(prefix.text().length()));
+    }
+
+    /**
+     * Returns the markers of the incomplete changes that this push completes.
+     *
+     * @throws IOException if it can neither complete a change nor leave it alone
+     */
+    Markers takeOver(List<KeyValue> stored, CommandText command, Consumer<String> warn) throws IOException {
+        List<IncompleteChange> completed = new ArrayList<>();
+        for (IncompleteChange change : IncompleteChange.among(stored)) {
+            if (completes(change)) {
+                completed.add(change);
+                warn.accept(change.describe() + ", and this push takes its place");
+            } else if (change.isNarrowerThan(prefix.text())
+                    && writes().map(Difference::key).noneMatch(change::contains)) {
+                untouched.add(change);
+                warn.accept(change.describe() + ", and its readers keep waiting; " + change.remedies(command));
+            } else {
+                throw new IOException(
+                        change.describe() + ", and this push would publish a part of it; " + change.remedies(command));
+            }
+        }
+        return new Markers(prefix.text(), completed);
+    }
+
+    /** Returns whether this push replaces everything that a change may have touched. */
+    private boolean completes(IncompleteChange change) {
+        if (change.isWiderThan(prefix.text()) || change.directories().stream().anyMatch(this::isExcluded)) {
+            return false;
+        }
+        if (change.isNarrowerThan(prefix.text())) {
+            return kept.stream().map(KeyValue::key).noneMatch(change::contains)
+                    && ((prune && exclusions.isEmpty()) || fileKeys.stream().anyMatch(change::contains));
+        }
+        // This may be a repetition, which must be able to keep the same keys. Without --prune, it has a file in each
+        // marked directory.
+        Set<String> covered =
+                fileKeys.stream().map(Markers::directoryOf).collect(Collectors.toCollection(HashSet::new));
+        covered.add(prefix.text());
+        return kept.stream().noneMatch(change::mayHaveWritten) && (prune || covered.containsAll(change.directories()));
     }
 
     /** Returns whether a push leaves an entry to other clients, even with {@code --prune}. */
     boolean isForeign(KeyValue entry) {
-        return !fileKeys.contains(entry.key())
-                && !Markers.isMarker(entry.key())
-                && (entry.lease() != 0 || isExcluded(entry));
+        Key key = entry.key();
+        if (Markers.isMarker(key)) {
+            return isExcluded(Markers.directoryOf(key)) || untouched.stream().anyMatch(change -> change.contains(key));
+        }
+        return !fileKeys.contains(key) && (entry.lease() != 0 || isExcluded(key.text()));
     }
 
     /** Prints the changes, but not the values of excluded and {@code hidden} keys. */
@@ -103,17 +147,19 @@ final class PushChanges {
         }
     }
 
+    private Stream<Difference> writes() {
+        return decisions.stream()
+                .filter(decision -> decision.skipReason() == null)
+                .map(Decision::difference);
+    }
+
     void addTo(WritePlan plan) throws IOException {
-        for (Decision decision : decisions) {
-            if (decision.skipReason() == null) {
-                plan.add(decision.difference());
-            }
+        for (Difference write : writes().toList()) {
+            plan.add(write);
         }
     }
 
     long skipped() {
-        return decisions.stream()
-                .filter(decision -> decision.skipReason() != null)
-                .count();
+        return decisions.size() - writes().count();
     }
 }

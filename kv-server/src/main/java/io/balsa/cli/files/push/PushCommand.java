@@ -3,6 +3,8 @@ package io.balsa.cli.files.push;
 import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;
+import io.balsa.cli.plan.DifferencePrinter;
+import io.balsa.cli.plan.IncompleteChange;
 import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.PlanOptions;
 import io.balsa.cli.plan.PlanSummary;
@@ -11,6 +13,7 @@ import io.balsa.cli.plan.PrefixGuard;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.RawArguments;
@@ -22,11 +25,10 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,7 +86,8 @@ public final class PushCommand extends ClientCommand {
 
     @Option(
             names = "--tracked",
-            description = "Push only the files that Git tracks, as they are in the working tree. Requires git.")
+            description =
+                    "Push only the files that Git tracks, as they are in the working tree. Requires git. With --prune, every tracked path must be present or excluded.")
     private boolean tracked;
 
     @Mixin
@@ -108,8 +111,9 @@ public final class PushCommand extends ClientCommand {
             try {
                 prepare(client, target, exclusions, plan, writer);
                 return confirmAndApply(writer, target);
-            } catch (IOException | BalsaException failure) {
-                return failed(failure, writer);
+            } catch (IOException failure) {
+                throw new IOException(
+                        FileErrors.describe(failure) + (writer.hasWritten() ? "" : "; nothing was pushed"), failure);
             }
         }
     }
@@ -118,44 +122,63 @@ public final class PushCommand extends ClientCommand {
     private void prepare(
             BalsaClient client, FilePrefix target, Exclusions exclusions, WritePlan plan, PlanWriter writer)
             throws IOException {
-        Consumer<String> warn = text -> line().getErr().println("balsa: warning: " + text);
         SourceDirectory source = SourceDirectory.read(RawArguments.file(directory), target, exclusions, tracked);
-        List<KeyValue> stored = target.list(client);
-        Markers markers = new Markers(target.text(), stored);
-        PushChanges changes = new PushChanges(target, exclusions, prune, markers);
-        changes.compare(stored, source.files());
-        Set<Key> ignored = source.ignoredByGit(warn);
-        if (source.files().stream().map(KeyValue::key).allMatch(ignored::contains)) {
-            stored.forEach(entry -> ignored.add(entry.key())); // Git no longer lists a deleted file.
+        if (prune) {
+            requirePresent(source.absentPaths());
         }
-        changes.print(review.printer(line().getOut(), json()), ignored);
-        warnOfIgnoredFiles(source.files(), ignored, warn);
+        List<KeyValue> stored = target.list(client);
+        PushChanges changes = new PushChanges(target, exclusions, prune);
+        changes.compare(stored, source.files());
+        Markers markers = changes.takeOver(stored, CommandText.of(line()), this::warn);
+        printChanges(changes, source);
         skipped = changes.skipped();
         changes.addTo(plan);
         writer.useMarkersIfNeeded(markers);
         if (prune) {
             writer.useGuard(new PrefixGuard(target.text(), stored, changes::isForeign));
         }
-        if (markers.exist()) {
-            warn.accept("an earlier push or rollback is incomplete, and this push takes its place");
-        }
         if (plan.transactions() > 1) {
-            warn.accept("this push is not atomic, because one transaction holds " + ATOMIC_LIMIT
+            warn("this push is not atomic, because one transaction holds " + ATOMIC_LIMIT
                     + "; only 'balsa pull' and Spring applications wait for the last one");
         }
     }
 
-    private static void warnOfIgnoredFiles(Collection<KeyValue> files, Set<Key> ignored, Consumer<String> warn) {
-        List<Key> keys =
-                files.stream().map(KeyValue::key).filter(ignored::contains).toList();
-        if (keys.size() == files.size()) { // The user has named an ignored directory, such as a build's output.
-            warn.accept("Git ignores all of these files, so their contents are not shown");
+    private void requirePresent(SortedSet<String> absent) throws IOException {
+        if (!absent.isEmpty()) {
+            String[] patterns = absent.stream().map(Exclusions::patternFor).toArray(String[]::new);
+            throw new IOException("Git tracks '" + Values.escaped(absent.first()) + "', but it is not checked out, so"
+                    + " --prune could delete its keys; check out all files and submodules, or use 'git rm'; to push the"
+                    + " rest, run: " + CommandText.of(line()).with("--exclude", patterns));
+        }
+    }
+
+    /** Prints the changes, without the contents of any file that Git may ignore. */
+    private void printChanges(PushChanges changes, SourceDirectory source) throws IOException {
+        DifferencePrinter printer = review.printer(line().getOut(), json());
+        Set<Key> ignored = Set.of();
+        try {
+            ignored = source.ignoredByGit();
+        } catch (IOException failure) {
+            warn("cannot find out which files Git ignores, so no contents are shown: " + failure.getMessage());
+            printer = printer.withoutValues();
+        }
+        List<Key> keys = source.files().stream()
+                .map(KeyValue::key)
+                .filter(ignored::contains)
+                .toList();
+        if (keys.size() == source.files().size()) {
+            // The user has named an ignored directory, such as a build's output.
+            changes.print(printer.withoutValues(), ignored);
+            warn("Git ignores all of these files, so their contents are not shown");
             return;
         }
-        for (Key key : keys) {
-            warn.accept("Git ignores the file for '" + Values.escaped(key.toString())
-                    + "'; use --tracked or --exclude to leave it out");
-        }
+        changes.print(printer, ignored);
+        keys.forEach(key -> warn("Git ignores the file for '" + Values.escaped(key.toString())
+                + "'; use --tracked or --exclude to leave it out"));
+    }
+
+    private void warn(String text) {
+        line().getErr().println("balsa: warning: " + text);
     }
 
     private int confirmAndApply(PlanWriter writer, FilePrefix target) throws IOException {
@@ -169,22 +192,26 @@ public final class PushCommand extends ClientCommand {
         if (!review.confirm(question, Objects.requireNonNull(streams), line().getErr())) {
             throw new IOException("cancelled");
         }
-        writer.apply();
+        try {
+            writer.apply(this::warn);
+        } catch (BalsaException failure) {
+            return failed(failure, writer, target);
+        }
         summarize("pushed " + scope + " at revision " + writer.lastRevision(), writer);
         return ExitCodes.OK;
     }
 
-    private int failed(Exception failure, PlanWriter writer) throws IOException {
+    private int failed(BalsaException failure, PlanWriter writer, FilePrefix target) {
+        String message = ExitCodes.oneLine(failure.getMessage());
         if (writer.usesMarkers() && (writer.hasWritten() || failure instanceof UnknownOutcomeException)) {
-            line().getErr()
-                    .println("balsa: the push is incomplete: " + ExitCodes.oneLine(failure.getMessage())
-                            + "; readers keep their version until you repeat it or roll back");
-            return ExitCodes.of(failure);
+            message = "the push is incomplete: " + message + "; readers keep their version";
         }
-        if (failure instanceof BalsaException known) {
-            throw known;
-        }
-        throw new IOException(FileErrors.describe(failure) + "; nothing was pushed", failure);
+        CommandText push = CommandText.of(line());
+        String undo = writer.canBeUndone()
+                ? "; to undo it, run: " + IncompleteChange.rollback(push, target.text(), writer.undoRevision())
+                : "";
+        line().getErr().println("balsa: " + message + "; to try again, run: " + push + undo);
+        return ExitCodes.of(failure);
     }
 
     private void summarize(String text, PlanWriter writer) throws IOException {

@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files to push. It follows the links that stay inside the directory. */
@@ -97,16 +98,38 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
         return files.values();
     }
 
-    /** Returns the keys of the files that Git ignores, whether or not they were read. */
-    Set<Key> ignoredByGit(Consumer<String> warn) {
+    /**
+     * Returns the tracked paths that are neither excluded nor in the working tree, as in a sparse checkout or a submodule that is not
+     * checked out. A missing directory stands for its files.
+     */
+    SortedSet<String> absentPaths() {
+        Set<String> names = new HashSet<>(tracked == null ? Set.of() : tracked);
+        List.copyOf(names).forEach(name -> FileNames.parents(name).forEach(names::remove));
+        SortedSet<String> absent = new TreeSet<>();
+        for (String name : names) {
+            Path path = root.resolve(FileNames.toPath(name));
+            boolean isDirectory = Files.isDirectory(path, NOFOLLOW_LINKS);
+            if ((isDirectory || !Files.exists(path, NOFOLLOW_LINKS))
+                    && !exclusions.match(name + (isDirectory ? "/" : ""))) {
+                absent.add(FileNames.parents(name).stream()
+                        .filter(parent -> !Files.exists(root.resolve(FileNames.toPath(parent))))
+                        .findFirst()
+                        .orElse(name));
+            }
+        }
+        return absent;
+    }
+
+    /**
+     * Returns the keys of the files that Git ignores, whether or not they were read.
+     *
+     * @throws IOException if Git is missing or rejects a repository
+     */
+    Set<Key> ignoredByGit() throws IOException {
         Set<String> ignored = new HashSet<>();
         for (Path repository : repositories) {
-            try {
-                String start = repository.equals(root) ? "" : FileNames.of(root, repository) + "/";
-                Git.ignored(repository).forEach(name -> ignored.add(start + name));
-            } catch (IOException failure) {
-                warn.accept("cannot find out which files Git ignores: " + failure.getMessage());
-            }
+            String start = repository.equals(root) ? "" : FileNames.of(root, repository) + "/";
+            Git.ignored(repository).forEach(name -> ignored.add(start + name));
         }
         Set<Key> keys = new HashSet<>();
         ignored.forEach(name -> keys.add(prefix.key(name)));

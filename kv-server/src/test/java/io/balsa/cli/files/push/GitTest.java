@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code balsa push} in a subdirectory of a Git repository. */
 @Tag("extended")
@@ -95,6 +97,47 @@ final class GitTest extends SharedServer {
     void trackedLinkCannotPublishAnUntrackedFile() throws Exception {
         assertThat(shell("ln -s sub/.env config/env; git add config/env")).isZero();
         push("--yes", "--tracked").exits(4).prints("leads to a file that Git does not track");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "git submodule deinit -q -f config/rules",
+                "git submodule deinit -q -f config/rules; rm -rf .git/modules; git submodule -q init",
+                "git submodule deinit -q -f config/rules; git clone -q library config/rules",
+                "git sparse-checkout set config/sub",
+                "rm config/rules/b 'config/[x] y/c'"
+            })
+    void pruneKeepsTheKeysOfTrackedFilesThatAreNotCheckedOut(String removal) throws Exception {
+        write("library/b", "1");
+        write("config/[x] y/c", "1");
+        String commit = "git -c user.name=test -c user.email=test@example.org commit -qm first; ";
+        assertThat(shell("(cd library; git init -q; git add .; " + commit + ");"
+                        + " git -c protocol.file.allow=always submodule -q add \"$PWD/library\" config/rules; git add config; "
+                        + commit))
+                .isZero();
+        push("--yes", "--tracked", "--prune").exits(0);
+        List<String> all = keys();
+        assertThat(all).contains("p/rules/b", "p/[x] y/c");
+
+        assertThat(shell(removal)).isZero();
+        push("--yes", "--tracked").exits(0);
+        server.put("p/old", "1");
+        Run refused = push("--yes", "--tracked", "--prune").exits(4).prints("is not checked out");
+        server.follow(refused, "push").exits(0);
+        assertThat(keys()).isEqualTo(all);
+    }
+
+    @Test
+    void noContentsAreShownIfGitRejectsTheRepository() throws IOException {
+        write(".git/config", "[invalid");
+        server.put("p/old", "former");
+        assertThat(push("--yes", "--prune")
+                        .exits(0)
+                        .prints("no contents are shown")
+                        .out())
+                .contains("create p/sub/.env", "delete p/old")
+                .doesNotContain("secret", "former");
     }
 
     @Test

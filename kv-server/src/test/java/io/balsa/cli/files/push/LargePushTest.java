@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes that need several transactions. */
@@ -83,10 +84,21 @@ final class LargePushTest extends SharedServer {
     }
 
     /** Makes a push fail at its last file. */
-    private void interruptPush() throws IOException {
-        server.confirmAfter(() -> server.put("p/flat/98", "1"), "push", directory, "--keys-only")
+    private Run interruptPush() throws IOException {
+        return server.confirmAfter(() -> server.put("p/flat/98", "1"), "push", directory, "--keys-only")
                 .exits(3)
                 .prints("the push is incomplete");
+    }
+
+    /** Leaves an incomplete push of {@code p/flat} alone. */
+    private void interruptPushOfSubdirectory() throws IOException {
+        server.confirmAfter(() -> server.put("p/flat/98", "1"), "push", directory.resolve("flat"), "--prefix", "p/flat")
+                .exits(3)
+                .prints("the push is incomplete");
+    }
+
+    private static Map<String, String> stored() {
+        return contents(entries("p/", now()));
     }
 
     @Test
@@ -107,13 +119,110 @@ final class LargePushTest extends SharedServer {
 
     @Test
     void interruptedPushBlocksReadersUntilItIsRepeated() throws IOException {
-        interruptPush();
+        Run interrupted = interruptPush();
         for (String prefix : List.of("p", "p/flat", "p/deep/99")) {
             server.start("pull", host, "--prefix", prefix).exits(3).prints("a push or rollback of 'p/' is incomplete");
         }
-        server.start("push", directory, "--yes").exits(0);
+        server.follow(interrupted, "push").exits(0);
         assertNoReaderSawAMixSince(good);
         assertThat(contents(entries("p/", now())).values()).hasSize(FILES).containsOnly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"push", "pull", "narrower push", "narrower rollback"})
+    void everyCommandThatStopsPrintsTheRollbackOfAnInterruptedPush(String command) throws IOException {
+        Run interrupted = interruptPush();
+        Run stopped = switch (command) {
+            case "push" -> interrupted;
+            case "pull" -> server.start("pull", host).exits(3);
+            case "narrower push" ->
+                server.start("push", directory.resolve("deep"), "--yes", "--prefix", "p/deep")
+                        .exits(4);
+            default -> server.rollBack("p/deep/", good, "--files").exits(4);
+        };
+        server.follow(stopped, "rollback").exits(0);
+        assertThat(stored()).isEqualTo(contents(entries("p/", good)));
+    }
+
+    @Test
+    void pullPrintsTheRollbackOfABadLargePush() throws IOException {
+        push().exits(0);
+        server.follow(server.start("pull", host, "--check", "false").exits(3), "rollback")
+                .exits(0);
+        assertThat(stored()).isEqualTo(contents(entries("p/", good)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pushThatFailsAtItsFirstFileRestoresTheMarkers(boolean takesOver) throws IOException {
+        if (takesOver) {
+            interruptPushOfSubdirectory();
+        }
+        Map<String, String> before = stored();
+        server.confirmAfter(() -> server.put("p/deep/1/file", "1"), "push", directory)
+                .exits(3)
+                .prints("nothing was pushed");
+        assertThat(stored()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/flat", "/flat/[0-9]*"})
+    void pushLeavesTheMarkersOfAnExcludedChange(String exclusion) throws IOException {
+        interruptPushOfSubdirectory();
+        Run push = server.start("push", directory, "--yes", "--prune", "--exclude", exclusion)
+                .exits(0);
+        server.start("pull", host, "--prefix", "p/deep").exits(0);
+        server.start("pull", host, "--prefix", "p/flat").exits(3);
+        server.follow(push, "rollback").exits(0);
+        assertThat(contents(entries("p/flat/", now()))).isEqualTo(contents(entries("p/flat/", good)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, /flat", "false, /flat/10", "true, /flat/10"})
+    void pushDoesNotPublishWhatItExcludes(boolean isNarrower, String exclusion) throws IOException {
+        if (isNarrower) {
+            interruptPushOfSubdirectory();
+        } else {
+            interruptPush();
+        }
+        long before = now();
+        server.start("push", directory, "--yes", "--prune", "--exclude", exclusion)
+                .exits(4)
+                .prints("would publish a part of it");
+        assertThat(now()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"p/, 4", "p/flat/, 0"})
+    void pushOfOtherFilesDoesNotPublishAnInterruptedDeletion(String prefix, int exit, @TempDir Path other)
+            throws IOException {
+        server.put("p/flat" + Markers.SUFFIX, prefix);
+        server.client.delete("p/flat/0");
+        Files.writeString(other.resolve("a"), "1");
+        server.start("push", other, "--yes").exits(exit);
+        server.start("pull", host, "--prefix", "p/flat").exits(3);
+    }
+
+    @Test
+    void repeatedPushKeepsTheSameKeys() throws IOException {
+        server.put("p/flat/local", "1", "p/flat/extra", "1");
+        Run interrupted = server.confirmAfter(
+                        () -> server.put("p/flat/98", "1"), "push", directory, "--exclude", "local")
+                .exits(3);
+        server.follow(interrupted, "push").exits(0);
+        server.start("pull", host).exits(0).prints("(302 files)");
+    }
+
+    @Test
+    void rollbackDoesNotUndoGoodPushesBecauseOfAnAbandonedOne() throws IOException {
+        interruptPushOfSubdirectory();
+        long target = server.put("p/web/a", "good");
+        Map<String, String> wanted = stored();
+        long bad = server.put("p/web/a", "bad");
+        Run refused = server.rollBack("p/", target, "--files").exits(4);
+        assertThat(now()).isEqualTo(bad);
+        server.follow(refused, "rollback").exits(0);
+        assertThat(stored()).isEqualTo(wanted);
     }
 
     @Test
@@ -128,7 +237,7 @@ final class LargePushTest extends SharedServer {
     void partialPushDoesNotPublishAnInterruptedOne(@TempDir Path other) throws IOException {
         interruptPush();
         Files.writeString(other.resolve("a"), "1");
-        server.start("push", other, "--yes").exits(4).prints("which this push would publish");
+        server.start("push", other, "--yes").exits(4).prints("would publish a part of it");
         server.start("push", other, "--yes", "--prune", "--prefix", "p/flat")
                 .exits(4)
                 .prints("'p/' is incomplete");
@@ -149,14 +258,16 @@ final class LargePushTest extends SharedServer {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rollbackIsWholeAndSkipsIncompleteRevisions(boolean wasInterrupted) throws IOException {
+    void rollbackIsWholeAndRejectsIncompleteRevisions(boolean wasInterrupted) throws IOException {
         if (wasInterrupted) {
             interruptPush();
         } else {
             push().exits(0);
         }
         long bad = now();
-        server.rollBack("p/", bad - 1).exits(0).prints("using revision");
+        Run refused = server.rollBack("p/", good + 4).exits(4).prints("is incomplete at revision");
+        assertThat(now()).isEqualTo(bad);
+        server.follow(refused, "rollback").exits(0);
         assertNoReaderSawAMixSince(bad);
         assertThat(contents(entries("p/", now()))).isEqualTo(contents(entries("p/", good)));
     }

@@ -49,8 +49,6 @@ final class PushCommandTest extends SharedServer {
         write("host", "db2");
         write("same", "1");
         write("sub/port", "6432");
-        write(".git/config", "secret");
-        write("sub/.git", "gitdir: elsewhere");
 
         assertThat(push("--yes").exits(0).out().lines())
                 .containsExactly(
@@ -64,6 +62,15 @@ final class PushCommandTest extends SharedServer {
         assertThat(revisionOf("p/same")).isEqualTo(before);
         assertThat(revisionOf("p/host")).isEqualTo(revisionOf("p/sub/port"));
         assertThat(push("--yes", "--prefix", "p/").exits(0).out()).isEqualTo("nothing to push\n");
+    }
+
+    @Test
+    void skipsTheFilesOfGit() throws IOException {
+        write("sub/a", "1");
+        write(".git/config", "secret");
+        write("sub/.git", "gitdir: elsewhere");
+        push("--yes").exits(0);
+        assertThat(stored()).containsExactly("p/sub/a=1");
     }
 
     @Test
