@@ -34,8 +34,8 @@ final class Git {
     /** Returns the tracked files, including those of submodules, and the submodules themselves. */
     static Set<String> tracked(Path directory) throws IOException {
         Set<String> names = new HashSet<>(list(directory, "--cached", "--recurse-submodules"));
-        names.addAll(
-                list(directory, "--cached")); // The first list omits a submodule that is initialized but not cloned.
+        // That list omits a submodule that is initialized but not cloned.
+        names.addAll(list(directory, "--cached"));
         return names;
     }
 

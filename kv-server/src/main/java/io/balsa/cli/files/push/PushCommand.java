@@ -87,7 +87,8 @@ public final class PushCommand extends ClientCommand {
     @Option(
             names = "--tracked",
             description =
-                    "Push only the files that Git tracks, as they are in the working tree. Requires git. With --prune, every tracked path must be present or excluded.")
+                    "Push only the files that Git tracks, as they are in the working tree. Requires git. With --prune,"
+                            + " every tracked path must be present or excluded.")
     private boolean tracked;
 
     @Mixin
