@@ -15,7 +15,7 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <excludePackageNames>io.balsa.spring.internal.*:org.springframework.*</excludePackageNames>
+    <excludePackageNames>io.balsa.spring.internal.*</excludePackageNames>
     <spring-boot-oldest.version>3.5.0</spring-boot-oldest.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
@@ -194,10 +194,6 @@
               <Automatic-Module-Name>io.balsa.spring</Automatic-Module-Name>
             </manifestEntries>
           </archive>
-          <!-- An interface of Spring Boot 3, which is only there to compile against. -->
-          <excludes>
-            <exclude>org/**</exclude>
-          </excludes>
         </configuration>
       </plugin>
       <plugin>
@@ -231,11 +227,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>org/**</exclude>
-          </excludes>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -57,8 +57,10 @@ final class ConfigImportLifecycle implements ApplicationListener<ApplicationEven
         return other != null && (other.equals(context) || other.equals(bootstrapContext));
     }
 
-    boolean discardIfIncomplete() {
-        return imported.discardIfIncomplete();
+    /** Closes the imports of a starting application, and removes their files. */
+    void discard(ConfigurableEnvironment environment) {
+        imported.close();
+        imported.removeFrom(environment);
     }
 
     void failed(ApplicationFailedEvent event) {
@@ -91,8 +93,7 @@ final class ConfigImportLifecycle implements ApplicationListener<ApplicationEven
         if (active != null) {
             active.context = created;
             active.imported.attach(created, processors);
-            BalsaHealth.Check check = details ->
-                    details.accept("config", active.imported.updates().details());
+            BalsaHealth.Check check = details -> details.accept("config", active.imported.details());
             created.getBeanFactory().registerSingleton("balsaConfigHealthCheck", check);
         }
     }

@@ -5,10 +5,17 @@ import io.balsa.client.ClientBuilder;
 import io.balsa.client.ClientObserver;
 import io.balsa.spring.internal.config.ConfigImport;
 import io.balsa.spring.internal.config.PostProcessors;
+import io.balsa.spring.internal.config.PostProcessors.Processor;
+import io.balsa.spring.internal.config.Version;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.SpringApplication;
@@ -17,7 +24,6 @@ import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
-import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -30,17 +36,27 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
-/** Loads the {@code balsa:} imports for {@link ConfigImportHook}, with a dedicated client: no bean exists yet. */
+/**
+ * Loads the {@code balsa:} imports between the environment post-processors, with a dedicated client: no bean exists yet.
+ *
+ * <p>It loads them before the first one that follows the local files. A post-processor may provide or decrypt the client's
+ * settings, or add a profile or an import, so it loads them again whenever one has done so. Only a failure with the final
+ * settings stops the application.
+ */
 final class ConfigImportListener implements SmartApplicationListener {
     private static final Set<Class<?>> EVENTS = Set.of(
-            ApplicationStartingEvent.class,
             ApplicationEnvironmentPreparedEvent.class,
             ApplicationContextInitializedEvent.class,
             ApplicationFailedEvent.class);
+    /** The letters of the properties that determine whether and from where the files are loaded. */
+    private static final Pattern CLIENT_SETTINGS =
+            Pattern.compile("(balsa(config|deadline|embedded|endpoints|follow|tls|token)|springssl).*");
+    /** The source in which the files of Spring Cloud's bootstrap context reach the post-processors. */
+    private static final String BOOTSTRAP_FILES = "springCloudDefaultProperties";
 
-    private final AtomicReference<@Nullable ApplicationStartingEvent> starting = new AtomicReference<>();
-    private volatile @Nullable PostProcessors processors;
-    private volatile @Nullable ConfigImportLifecycle lifecycle;
+    private final AtomicBoolean isHooked = new AtomicBoolean();
+    /** The start in progress, which only its own thread uses. */
+    private volatile @Nullable Startup startup;
 
     @Override
     public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
@@ -55,48 +71,165 @@ final class ConfigImportListener implements SmartApplicationListener {
 
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
-        PostProcessors running = processors;
-        ConfigImportLifecycle added = lifecycle;
-        if (event instanceof ApplicationStartingEvent start) {
-            starting.set(start);
-            processors = null;
-            lifecycle = null;
-        } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared && running != null) {
-            running.finished();
-            loadLateImports(prepared, running);
-        } else if (event instanceof ApplicationContextInitializedEvent initialized && running != null) {
-            ConfigImportLifecycle.attach(initialized.getApplicationContext(), running, added);
-        } else if (event instanceof ApplicationFailedEvent failed && added != null && running != null) {
-            added.failed(failed); // Spring Boot does not report an early failure to a listener that was just added.
-            running.explain(failed.getException());
+        Startup current = startup;
+        if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            startup(prepared.getEnvironment(), prepared.getSpringApplication()).update(true);
+        } else if (event instanceof ApplicationContextInitializedEvent initialized && current != null) {
+            current.isOver = true;
+            ConfigImportLifecycle.attach(initialized.getApplicationContext(), current.processors, current.lifecycle);
+        } else if (event instanceof ApplicationFailedEvent failed && current != null) {
+            current.isOver = true;
+            // Spring Boot does not report an early failure to a listener that was just added.
+            Optional.ofNullable(current.lifecycle).ifPresent(added -> added.failed(failed));
         }
     }
 
-    /** Adds the imported files to the environment, once for each start of the application. */
-    void load(ConfigurableEnvironment environment, SpringApplication application) {
-        ApplicationStartingEvent start = starting.getAndSet(null);
-        if (start == null) {
-            return;
-        }
-        PostProcessors running = new PostProcessors(application, environment, start);
-        processors = running;
-        if (isEnabled(environment) && ConfigImport.isRequested(environment)) {
-            // A later post-processor may provide or decrypt the client's settings.
-            ConfigurableEnvironment settings = running.preview();
-            if (isEnabled(settings)) {
-                load(environment, settings, application, running);
+    /** Returns true only the first time, because an application keeps its listeners when it restarts. */
+    boolean hook() {
+        return !isHooked.getAndSet(true);
+    }
+
+    /** Returns whether an environment is that of the start in progress. */
+    boolean isStarting(ConfigurableEnvironment environment) {
+        Startup current = startup;
+        return current != null && !current.isOver && current.environment.equals(environment);
+    }
+
+    /** Runs the post-processors that follow the loading of the local files. */
+    void process(ConfigurableEnvironment environment, SpringApplication application, List<Processor> later) {
+        Startup current = startup(environment, application);
+        for (Processor processor : later) {
+            current.update(false);
+            if (current.lifecycle != null
+                    || current.lacksFiles
+                    || environment.getPropertySources().contains(BOOTSTRAP_FILES)) {
+                current.processors.run(processor, current.lacksFiles);
+            } else {
+                processor.first().accept(environment);
             }
         }
     }
 
-    /** Loads the imports, possibly for the second time, if a post-processor after the hook has added one. */
-    private void loadLateImports(ApplicationEnvironmentPreparedEvent prepared, PostProcessors running) {
-        ConfigurableEnvironment environment = prepared.getEnvironment();
-        ConfigImportLifecycle early = lifecycle;
-        if (isEnabled(environment)
-                && ConfigImport.isRequested(environment)
-                && (early == null || early.discardIfIncomplete())) {
-            load(environment, environment, prepared.getSpringApplication(), running);
+    private Startup startup(ConfigurableEnvironment environment, SpringApplication application) {
+        if (!isStarting(environment)) {
+            ConfigImport.removeClosed(environment);
+            startup = new Startup(environment, application);
+        }
+        return Objects.requireNonNull(startup);
+    }
+
+    /** One start of the application. */
+    private static final class Startup {
+        final ConfigurableEnvironment environment;
+        final SpringApplication application;
+        final PostProcessors processors;
+        volatile boolean isOver;
+        boolean lacksFiles;
+
+        @Nullable
+        ConfigImportLifecycle lifecycle;
+
+        private @Nullable ConfigImport imported;
+        private Version loaded = Version.NONE;
+        private List<?> settings = List.of();
+
+        Startup(ConfigurableEnvironment environment, SpringApplication application) {
+            this.environment = environment;
+            this.application = application;
+            processors = new PostProcessors(environment);
+        }
+
+        /** Loads the files, unless that has succeeded or failed with the same settings. The last failure is repeated. */
+        void update(boolean isFinal) {
+            if (ConfigImport.requested(environment).isEmpty()) {
+                return;
+            }
+            Version seen = loaded;
+            if (!settings().equals(settings)) {
+                discard();
+            } else if (!lacksFiles || (imported == null && !isFinal)) {
+                return;
+            }
+            lacksFiles = !tryToLoad(isFinal);
+            if (!lacksFiles) {
+                processors.catchUp(seen, loaded);
+            }
+            settings = settings();
+        }
+
+        /** Returns whether the environment now has the files, or needs none. */
+        private boolean tryToLoad(boolean isFinal) {
+            try {
+                if (!isEnabled(environment)) {
+                    return true;
+                }
+                Version version =
+                        Objects.requireNonNullElseGet(imported, this::connect).load(isFinal);
+                loaded = Objects.requireNonNullElse(version, Version.NONE);
+                return version != null;
+            } catch (RuntimeException failure) {
+                discard();
+                if (isFinal) {
+                    throw failure;
+                }
+                return false;
+            }
+        }
+
+        /** Returns what the loading depends on. The files cannot change that, so their own properties are left out. */
+        private List<?> settings() {
+            Map<String, String> local = new HashMap<>();
+            for (String prefix : List.of("balsa", "spring.ssl")) {
+                Binder.get(environment)
+                        .bind(prefix, Bindable.mapOf(String.class, String.class))
+                        .ifBound(values -> values.forEach((name, value) -> local.put(letters(prefix + name), value)));
+            }
+            local.keySet().removeIf(CLIENT_SETTINGS.asMatchPredicate().negate());
+            loaded.definitions().keySet().forEach(name -> local.remove(letters(name)));
+            return List.of(
+                    local,
+                    ConfigImport.requested(environment),
+                    List.of(environment.getActiveProfiles()),
+                    List.of(environment.getDefaultProfiles()));
+        }
+
+        private static String letters(String name) {
+            return name.replaceAll("[\\W_]", "").toLowerCase(Locale.ROOT);
+        }
+
+        private void discard() {
+            if (lifecycle != null) {
+                lifecycle.discard(environment);
+            }
+            lifecycle = null;
+            imported = null;
+            loaded = Version.NONE;
+        }
+
+        private ConfigImport connect() {
+            Binder binder = Binder.get(environment);
+            Assert.state(
+                    !OnEmbeddedNode.isEnabled(binder),
+                    "spring.config.import=balsa: cannot be used with an embedded node, which starts only after the"
+                            + " configuration has been loaded. Remove the import, or set balsa.embedded.enabled=false"
+                            + " and balsa.endpoints.");
+            BalsaProperties properties = binder.bindOrCreate(
+                    "balsa",
+                    Bindable.of(BalsaProperties.class),
+                    new BlankProperties(BindHandler.DEFAULT, new PropertySourcesPlaceholdersResolver(environment)));
+            DefaultSslBundleRegistry bundles = bundles(binder, properties.tls().bundle());
+            BalsaClient client = client(properties, bundles);
+            try {
+                imported = new ConfigImport(
+                        environment, processors, client, properties.deadline(), application.getClassLoader());
+            } catch (RuntimeException invalid) {
+                client.close();
+                throw invalid;
+            }
+            ConfigImportLifecycle added = new ConfigImportLifecycle(imported, bundles, environment);
+            lifecycle = added;
+            application.addListeners(added);
+            return imported;
         }
     }
 
@@ -105,30 +238,6 @@ final class ConfigImportListener implements SmartApplicationListener {
         String name = "balsa.config.enabled";
         return !StringUtils.hasText(binder.bind(name, String.class).orElse(""))
                 || binder.bind(name, Boolean.class).get();
-    }
-
-    private void load(
-            ConfigurableEnvironment environment,
-            ConfigurableEnvironment settings,
-            SpringApplication application,
-            PostProcessors running) {
-        Binder binder = Binder.get(settings);
-        Assert.state(
-                !OnEmbeddedNode.isEnabled(binder),
-                "spring.config.import=balsa: cannot be used with an embedded node, which starts only after the"
-                        + " configuration has been loaded. Remove the import, or set balsa.embedded.enabled=false"
-                        + " and balsa.endpoints.");
-        BalsaProperties properties = binder.bindOrCreate(
-                "balsa",
-                Bindable.of(BalsaProperties.class),
-                new BlankProperties(BindHandler.DEFAULT, new PropertySourcesPlaceholdersResolver(settings)));
-        DefaultSslBundleRegistry bundles = bundles(binder, properties.tls().bundle());
-        ConfigImport imported =
-                new ConfigImport(environment, settings, client(properties, bundles), application.getClassLoader());
-        ConfigImportLifecycle added = new ConfigImportLifecycle(imported, bundles, environment);
-        lifecycle = added;
-        application.addListeners(added);
-        imported.load(properties.deadline(), running);
     }
 
     /** Loads only the client's bundle, because the others may depend on imported properties. */

@@ -97,7 +97,8 @@ class ConfigIncompletePushIT {
         Thread thread = new Thread(starting);
         thread.start();
         eventually(() -> Arrays.stream(thread.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("startWatch")));
+                .anyMatch(frame -> frame.getClassName().endsWith("FileWatch")
+                        && frame.getMethodName().equals("await")));
         files.push("application.properties", "port=5432");
         files.endPush();
         try (Instance instance = starting.get()) {

@@ -8,16 +8,15 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
-import io.balsa.spring.internal.config.PostProcessors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -36,8 +36,11 @@ import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.Assert;
 
@@ -142,23 +145,32 @@ class ConfigPostProcessingIT {
         }
     }
 
-    @Test
-    void aPushChangesOnlyTheDerivedValuesThatDependOnIt() throws Exception {
-        files.push("application-added.yml", "host: db1");
-        OwnPostProcessor.action = environment -> {
-            environment.addActiveProfile("added");
-            String url = "jdbc:" + environment.getRequiredProperty("host");
-            add(environment, "own", Map.of("id", UUID.randomUUID().toString(), "url", url));
-        };
+    @ParameterizedTest
+    @CsvSource({"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
+    void aDecryptorMayPrecedeThePostProcessorThatProvidesTheEndpoints(Encryption encryption) throws Exception {
+        files.push("application.yml", "password: " + encryption.encrypt("first"));
+        encryption.enable();
+        OwnPostProcessor.later = environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1")));
+        try (Instance instance = files.start("balsa.endpoints=invalid://")) {
+            assertThat(instance.resolve("${password}")).isEqualTo("first");
+            files.push("application.yml", "password: " + encryption.encrypt("second"));
+            files.nextEvent();
+            assertThat(instance.resolve("${password}")).isEqualTo("second");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPostProcessorMayAddAProfile(boolean hasOtherFile) throws Exception {
+        files.push(Map.of("application-added.yml", "host: db1", hasOtherFile ? "application.yml" : "other", "port: 1"));
+        OwnPostProcessor.action =
+                environment -> add(environment, "own", Map.of("url", "jdbc:" + environment.getProperty("host")));
+        OwnPostProcessor.later = environment -> environment.addActiveProfile("added");
         try (Instance instance = files.start()) {
-            String id = instance.resolve("${id}");
+            assertThat(instance.resolve("${url}")).isEqualTo("jdbc:db1");
             files.push("application-added.yml", "host: db2");
             files.nextEvent();
-            assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:db2 " + id);
-
-            files.push("application-added.yml", "port: 5432");
-            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
-            assertThat(instance.resolve("${url} ${host}")).isEqualTo("jdbc:db2 db2");
+            assertThat(instance.resolve("${url}")).isEqualTo("jdbc:db2");
         }
     }
 
@@ -168,13 +180,13 @@ class ConfigPostProcessingIT {
         AtomicBoolean isDone = new AtomicBoolean();
         OwnPostProcessor.action = environment -> {
             if (!isDone.getAndSet(true)) {
-                add(environment, "own", Map.of("region", "north"));
+                add(environment, "own", Map.of("region", "north of " + environment.getProperty("host")));
             }
         };
         try (Instance instance = files.start()) {
             files.push("application.yml", "host: db2");
             files.nextEvent();
-            assertThat(instance.resolve("${host} ${region}")).isEqualTo("db2 north");
+            assertThat(instance.resolve("${host} ${region}")).isEqualTo("db2 north of db1");
         }
     }
 
@@ -198,45 +210,50 @@ class ConfigPostProcessingIT {
         }
     }
 
-    @Test
-    void aPostProcessorListedAsRunOnceSeesTheFilesAndIsNotRepeated() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPostProcessorListedAsRunOnceSeesTheFilesAndIsNotRepeated(boolean hasEncryptedSettings) throws Exception {
         files.push("application.yml", "host: db1");
         AtomicInteger runs = new AtomicInteger();
+        String url = cluster.url("n1");
+        String endpoints = "balsa.endpoints=" + (hasEncryptedSettings ? Encryption.CIPHER.encrypt(url) : url);
         OwnPostProcessor.action = environment -> {
             runs.incrementAndGet();
             add(environment, "own", Map.of("tunnel", environment.getRequiredProperty("host")));
         };
         String own = OwnPostProcessor.class.getName();
-        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
-            int atStartup = runs.get();
+        try (Instance instance = files.start(
+                "encrypt.key=example", endpoints, "balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
             files.push("application.yml", "host: db2");
             files.nextEvent();
             assertThat(instance.resolve("${host} ${tunnel}")).isEqualTo("db2 db1");
-
-            runs.addAndGet(-atStartup);
-            files.start("balsa.config.enabled=false", "host=local").close();
-            assertThat(runs).as("as many runs as without an import").hasValue(atStartup);
+            assertThat(runs).hasValue(1);
         }
     }
 
+    private static Map<String, Object> defaults(ConfigurableEnvironment environment) {
+        return ((MapPropertySource)
+                        Objects.requireNonNull(environment.getPropertySources().get("defaultProperties")))
+                .getSource();
+    }
+
     @Test
-    void aValueWrittenIntoTheDefaultPropertiesChangesOnlyWithTheFiles() throws Exception {
+    void theDefaultPropertiesFollowTheFilesWithoutAccumulating() throws Exception {
         files.push("application.yml", "host: db1");
         OwnPostProcessor.action = environment -> {
-            if (!environment.getPropertySources().contains("defaultProperties")) {
-                environment.getPropertySources().addLast(new MapPropertySource("defaultProperties", new HashMap<>()));
-            }
-            if (environment.getPropertySources().get("defaultProperties") instanceof MapPropertySource defaults) {
-                defaults.getSource().put("id", UUID.randomUUID().toString());
-                defaults.getSource().put("url", "jdbc:" + environment.getProperty("host"));
-            }
+            String host = environment.getRequiredProperty("host");
+            defaults(environment).merge("tags", host, (old, added) -> old + "," + added);
+            defaults(environment).putIfAbsent("url", "jdbc:" + host);
         };
-        try (Instance instance = files.start()) {
+        OwnPostProcessor.later =
+                environment -> defaults(environment).put("id", UUID.randomUUID().toString());
+        try (Instance instance = files.start("tags=a")) {
             String id = instance.resolve("${id}");
             for (String host : List.of("db2", "db3")) {
                 files.push("application.yml", "host: " + host);
                 files.nextEvent();
-                assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:" + host + " " + id);
+                assertThat(instance.resolve("${tags} ${url} ${id}"))
+                        .isEqualTo("a," + host + " jdbc:" + host + " " + id);
             }
         }
     }
@@ -303,23 +320,24 @@ class ConfigPostProcessingIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ConfigDataEnvironmentPostProcessor.ORDER + 1, 0})
-    void aStartupFailureNamesRunOnceOnlyIfARepetitionCausedIt(int order) {
+    @Test
+    void aStartupFailureNamesRunOnceOnlyIfARepetitionCausedIt() {
         files.push("application.yml", "host: db1");
-        OwnPostProcessor.order = order;
         AtomicBoolean isOpen = new AtomicBoolean();
-        OwnPostProcessor.action = environment -> Assert.state(!isOpen.getAndSet(true), "the port is in use");
-        assertThatThrownBy(files::start)
+        OwnPostProcessor.action = environment -> {
+            add(environment, "tunnel", Map.of("target", environment.getProperty("host", "none")));
+            Assert.state(!isOpen.getAndSet(true), "the port is in use");
+        };
+        OwnPostProcessor.later = environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1")));
+        assertThatThrownBy(() -> files.start("balsa.endpoints=invalid://"))
                 .hasMessage("the port is in use")
-                .hasStackTraceContaining("fails when it runs again")
                 .hasStackTraceContaining("balsa.config.run-once");
-
-        OwnPostProcessor.action = environment -> Assert.state(!environment.containsProperty("host"), "unknown host");
-        assertThatThrownBy(files::start).hasMessage("unknown host").hasNoSuppressedExceptions();
 
         OwnPostProcessor.action = environment -> Assert.state(environment.containsProperty("user"), "no user");
         assertThatThrownBy(files::start).hasMessage("no user").hasNoSuppressedExceptions();
+        assertThatThrownBy(() -> files.start("balsa.endpoints=invalid://"))
+                .hasMessage("no user")
+                .hasNoSuppressedExceptions();
     }
 
     @ParameterizedTest
@@ -360,6 +378,29 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aRefreshFindsTheImportAfterACopyOfAllSources() throws Exception {
+        files.push("application.yml", "password: '" + Encryption.CIPHER.encrypt("first") + "'");
+        OwnPostProcessor.action = environment -> {
+            for (PropertySource<?> source : environment.getPropertySources()) {
+                if (source instanceof EnumerablePropertySource<?> listed) {
+                    environment.getPropertySources().replace(listed.getName(), Encryption.copy(listed));
+                }
+            }
+        };
+        try (Instance instance = files.start(Encryption.KEYS, Refreshable.class)) {
+            files.push("application.yml", "password: '" + Encryption.CIPHER.encrypt("second") + "'");
+            files.nextEvent();
+            for (int round = 1; round <= 2; round++) {
+                instance.context.getBean(ContextRefresher.class).refresh();
+                assertThat(instance.resolve("${password}")).isEqualTo("second");
+            }
+            files.push("application.yml", "password: plain");
+            files.nextEvent();
+            assertThat(instance.resolve("${password}")).isEqualTo("plain");
+        }
+    }
+
+    @Test
     void anImportThatAPostProcessorAddsSurvivesACopy() throws Exception {
         files.push("application.yml", "host: db1");
         OwnPostProcessor.action = environment -> {
@@ -379,71 +420,58 @@ class ConfigPostProcessingIT {
     void aPostProcessorMayTakeTheClientsSettingsFromTheBootstrapRegistry() throws Exception {
         assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
         files.push("application.yml", "host: db1");
-        OwnPostProcessor.action =
-                environment -> add(environment, "own", Map.of("balsa.endpoints", OwnPostProcessor.Boot4.lookUp("url")));
-        try (Instance instance = files.start("url=" + cluster.url("n1"), "balsa.endpoints=invalid")) {
+        OwnPostProcessor.action = environment -> add(
+                environment,
+                "own",
+                Map.of(
+                        "balsa.endpoints",
+                        OwnPostProcessor.Boot4.lookUp("url"),
+                        "copy",
+                        environment.getProperty("host", "")));
+        try (Instance instance = files.start("url=" + cluster.url("n1"), "balsa.endpoints=invalid://")) {
             files.push("application.yml", "host: db2");
             files.nextEvent();
-            assertThat(instance.resolve("${host}")).isEqualTo("db2");
+            assertThat(instance.resolve("${copy}")).isEqualTo("db2");
         }
     }
 
     @Test
-    void aChangeArrivesOnceAPostProcessorWorksAgain() throws Exception {
-        files.push("application.yml", "host: db1");
-        try (Instance instance = files.start()) {
-            OwnPostProcessor.action = environment -> {
-                throw new IllegalStateException("its server is unreachable");
-            };
-            long revision = files.push("application.yml", "host: db2");
-            eventually(() -> details(instance).contains("fails in"));
-            assertThat(details(instance)).contains("balsa.config.run-once");
-            OwnPostProcessor.reset();
-            assertThat(files.nextEvent().revision()).isEqualTo(revision);
-            assertThat(instance.resolve("${host}")).isEqualTo("db2");
-            assertThat(details(instance)).doesNotContain("problems");
-        }
-    }
-
-    @Test
-    void aRetryDoesNotUndoALaterChange() throws Exception {
-        files.push("application.yml", "host: db1");
-        try (Instance instance = files.start()) {
-            OwnPostProcessor.action = environment -> environment.getRequiredProperty("port");
-            files.push("application.yml", "host: db2");
-            eventually(() -> details(instance).contains("fails in"));
-            files.push("application.yml", "host: db3\nport: 1");
-            files.nextEvent();
-            OwnPostProcessor.reset();
-            assertThat(files.events.poll(2, TimeUnit.SECONDS)).isNull();
-            assertThat(instance.resolve("${host}")).isEqualTo("db3");
-        }
-    }
-
-    @Test
-    void aPostProcessorThatFailsOnEveryCopyKeepsItsFirstResult() throws Exception {
-        files.push("application.yml", "region: south");
-        OwnPostProcessor.action = environment -> {
-            if (PostProcessors.isTrial(environment)) {
-                throw new IllegalStateException("not the application's environment");
-            }
-            add(environment, "own", Map.of("region", "north"));
-        };
-        try (Instance instance = files.start()) {
-            files.push("application.yml", "region: west\nhost: db2");
-            files.nextEvent();
-            assertThat(instance.resolve("${host} ${region}")).isEqualTo("db2 north");
-        }
-    }
-
-    @Test
-    void aCopyThatCannotBeRepeatedRejectsTheChange() {
-        files.push("application.yml", "host: db1");
+    void aCopyOutsideAPostProcessorBlocksOnlyTheValuesThatItHasConverted() throws Exception {
+        String password = "\npassword: " + Encryption.OWN_COPY.encrypt("first");
+        files.push("application.yml", "host: db1" + password);
         try (Instance instance = files.start()) {
             Encryption.replaceFiles(Encryption::copy).accept(instance.context.getEnvironment());
-            files.push("application.yml", "host: db2");
+            for (String host : List.of("db2", "db3")) {
+                files.push("application.yml", "host: " + host + password);
+                files.nextEvent();
+                assertThat(instance.resolve("${host} ${password}")).isEqualTo(host + " first");
+            }
+            files.push("application.yml", "host: db4\npassword: " + Encryption.OWN_COPY.encrypt("second"));
             eventually(() -> details(instance).contains("restart it to apply the change"));
-            assertThat(instance.resolve("${host}")).isEqualTo("db1");
+            assertThat(instance.resolve("${host} ${password}")).isEqualTo("db3 first");
+        }
+    }
+
+    /** Starts the application again as Spring Cloud's endpoint does: with the same environment. */
+    @ParameterizedTest
+    @CsvSource({"CIPHER", "OWN_SOURCE", "OWN_COPY"})
+    void pushesArriveAfterARestart(Encryption encryption) throws Exception {
+        files.push("application.yml", "host: db0");
+        ConfigurableEnvironment environment;
+        SpringApplication application;
+        try (Instance instance = start(encryption)) {
+            files.push("application.yml", "host: '" + encryption.encrypt("db1") + "'\nport: 1");
+            files.nextEvent();
+            environment = instance.context.getEnvironment();
+            application = instance.application;
+        }
+        application.setEnvironment(environment);
+        try (ConfigurableApplicationContext restarted = application.run()) {
+            assertThat(restarted.getEnvironment().resolvePlaceholders("${host}:${port}"))
+                    .isEqualTo("db1:1");
+            files.push("application.yml", "host: '" + encryption.encrypt("db2") + "'");
+            files.nextEvent();
+            assertThat(environment.resolvePlaceholders("${host}:${port:none}")).isEqualTo("db2:none");
         }
     }
 

@@ -11,7 +11,10 @@ import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -146,6 +149,31 @@ class ConfigRefreshIT {
         }
     }
 
+    @ConfigurationProperties("db")
+    public static class Login {
+        private @Nullable String user;
+
+        public void setUser(String user) {
+            this.user = user;
+        }
+
+        /** Binding calls this only if some source might have a property below {@code db.principal}. */
+        public X500Principal getPrincipal() {
+            return new X500Principal(Objects.requireNonNull(user));
+        }
+    }
+
+    @EnableConfigurationProperties(Login.class)
+    static class WithLogin {}
+
+    @Test
+    void bindingCallsNoGetterThatNoPropertyMentions() {
+        files.push("application.yml", "db.user: CN=orders");
+        try (Instance instance = files.start(List.of(), WithLogin.class)) {
+            assertThat(instance.context.getBean(Login.class).getPrincipal()).hasToString("CN=orders");
+        }
+    }
+
     @Test
     void aSlowRefreshKeepsTheLeadershipAndTheSchedule() throws Exception {
         try (Instance instance = start()) {
@@ -217,10 +245,13 @@ class ConfigRefreshIT {
     void aValueThatDoesNotBindCostsNoLeadership(String file, String place) throws Exception {
         try (Instance instance = start()) {
             LeadershipGainedEvent gained = instance.nextEvent(LeadershipGainedEvent.class);
+            String remedies = "revert it, or restart the application";
             files.push("application.yml", file);
             eventually(() -> details(instance).contains("problems"));
-            assertThat(details(instance)).contains("does not bind", place).doesNotContain("hunter2");
-            assertThat(warnings.messages.toString()).contains(place).doesNotContain("hunter2");
+            assertThat(details(instance))
+                    .contains("does not bind", place, remedies)
+                    .doesNotContain("hunter2");
+            assertThat(warnings.messages.toString()).contains(place, remedies).doesNotContain("hunter2");
             assertThat(instance.resolve("${db.host}:${db.port}")).isEqualTo("db1:5432");
             assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(5432);
             int before = checks.passed.get();

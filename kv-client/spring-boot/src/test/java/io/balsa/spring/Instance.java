@@ -51,6 +51,7 @@ final class Instance implements AutoCloseable {
     }
 
     final Recorder recorder = new Recorder();
+    final SpringApplication application;
     final ConfigurableApplicationContext context;
 
     /** @param beans objects, or classes for Spring to instantiate */
@@ -65,7 +66,7 @@ final class Instance implements AutoCloseable {
                 }
             }
         };
-        SpringApplication application = new SpringApplicationBuilder(Application.class)
+        application = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers(registration)
                 .properties("spring.main.banner-mode=off", "spring.task.scheduling.pool.size=3", "balsa.deadline=1m")

@@ -13,10 +13,14 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /** An application's environment post-processor. Spring creates it, so a test sets its behavior for the whole JVM. */
 class OwnPostProcessor implements Ordered {
     static volatile Consumer<ConfigurableEnvironment> action = environment -> {};
+    /** The action of a second post-processor, which follows the first. */
+    static volatile Consumer<ConfigurableEnvironment> later = environment -> {};
+
     static volatile int order = LOWEST_PRECEDENCE;
 
     static void reset() {
         action = environment -> {};
+        later = environment -> {};
         order = LOWEST_PRECEDENCE;
     }
 
@@ -29,6 +33,20 @@ class OwnPostProcessor implements Ordered {
         @Override
         public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
             action.accept(environment);
+        }
+    }
+
+    static final class LaterBoot3 implements org.springframework.boot.env.EnvironmentPostProcessor {
+        @Override
+        public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            later.accept(environment);
+        }
+    }
+
+    static final class LaterBoot4 implements EnvironmentPostProcessor {
+        @Override
+        public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            later.accept(environment);
         }
     }
 

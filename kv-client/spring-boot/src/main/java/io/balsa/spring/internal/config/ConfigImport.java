@@ -2,47 +2,58 @@ package io.balsa.spring.internal.config;
 
 import io.balsa.client.BalsaClient;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 
 /** The {@code balsa:} imports of one application, from their first load until it stops. */
 public final class ConfigImport implements AutoCloseable {
+    private static final FileWatch.Snapshot NOTHING = new FileWatch.Snapshot(0, Map.of(), Set.of());
+
     private final ConfigurableEnvironment environment;
     private final BalsaClient client;
-    private final List<Slot> slots;
     private final ImportedFiles files;
-    private final ImportedSources sources;
+    final ImportedSources sources = new ImportedSources();
     private final ScheduledThreadPoolExecutor thread;
-    private final ConfigDataNotFoundAction onNotFound;
+    private final Duration deadline;
+    private final long startNanos = System.nanoTime();
+    private volatile PostProcessors processors;
     private volatile FileWatch watch;
-    private volatile ConfigUpdates updates;
-    private volatile Duration deadline = Duration.ZERO;
-    private volatile @Nullable PostProcessors processors;
+    private volatile @Nullable ConfigUpdates updates;
 
     /**
-     * Prepares the imports of an environment.
+     * Starts reading the imports of an environment.
      *
-     * @param environment an environment for which {@link #isRequested} is true
-     * @param settings that environment after its post-processors, which determines the profiles
+     * @param environment an environment that has {@link #requested} imports
+     * @param processors its post-processors
      * @param client a dedicated client, which this object closes
+     * @param deadline how long to wait for the cluster
      * @param classLoader the application's class loader
      */
     public ConfigImport(
             ConfigurableEnvironment environment,
-            ConfigurableEnvironment settings,
+            PostProcessors processors,
             BalsaClient client,
+            Duration deadline,
             @Nullable ClassLoader classLoader) {
         this.environment = environment;
+        this.processors = processors;
         this.client = client;
+        this.deadline = deadline;
         thread = new ScheduledThreadPoolExecutor(
                 1,
                 task -> {
@@ -53,48 +64,48 @@ public final class ConfigImport implements AutoCloseable {
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        slots = RefreshLink.newSlots(environment);
-        files = new ImportedFiles(slots, settings, classLoader);
-        sources = new ImportedSources(slots);
+        files = new ImportedFiles(requested(environment), environment, classLoader);
         watch = new FileWatch(client, files.selection(), thread);
-        onNotFound = Binder.get(settings)
-                .bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
-                .orElse(ConfigDataNotFoundAction.FAIL);
-        updates = new ConfigUpdates(watch, files, sources, thread);
     }
 
     /**
-     * {@return whether the application imports anything from Balsa}
+     * {@return the positions of what an application imports from Balsa, unless a running import fills them}
      *
      * @param environment the environment, after Spring Boot has processed its imports
      */
-    public static boolean isRequested(ConfigurableEnvironment environment) {
+    public static List<Slot> requested(ConfigurableEnvironment environment) {
         // The temporary application of Spring Cloud's refresh is closed at once, so its files would never change.
-        return !RefreshLink.newSlots(environment).isEmpty()
-                && !environment.getPropertySources().contains("refreshArgs");
+        return Slot.in(environment).stream()
+                .filter(slot -> !environment.getPropertySources().contains("refreshArgs"))
+                .filter(slot -> RefreshLink.of(environment).sources(slot).isEmpty())
+                .toList();
     }
 
     /**
      * Adds the current files to the environment.
      *
-     * @param deadline how long to wait for the cluster
-     * @param running the post-processors, which are being applied to the environment
+     * @param isFinal whether the settings are final. If not, it does not wait during an outage.
+     * @return the files, or null if the settings are not final and the cluster has not delivered any
      * @throws ConfigDataLocationNotFoundException if a mandatory import has no files
      * @throws IllegalStateException if a file is invalid, a push is incomplete, or a mandatory import cannot be read
      */
-    public void load(Duration deadline, PostProcessors running) {
-        this.deadline = deadline;
-        startWatch(deadline);
-        String outage = watch.outage().orElse("");
+    public @Nullable Version load(boolean isFinal) {
+        boolean hasResponse = watch.await(deadline.minusNanos(System.nanoTime() - startNanos), isFinal);
+        String outage = watch.outage;
         FileWatch.Snapshot snapshot = watch.takeChanged().orElse(null);
-        String incomplete = watch.incomplete().orElse(null);
-        if (snapshot == null && incomplete != null) {
-            throw new IllegalStateException(
-                    "Cannot import the configuration: " + incomplete + ". If it was interrupted, repeat it");
+        String incomplete = watch.incomplete;
+        if (snapshot == null && !isFinal) {
+            Assert.state(!hasResponse, "The cluster has denied the import");
+            return null;
         }
-        Version version = snapshot == null ? sources.version() : files.parse(snapshot, sources.version());
-        for (Slot slot : slots) {
-            if (onNotFound == ConfigDataNotFoundAction.FAIL && !slot.location().isOptional()) {
+        Assert.state(
+                snapshot != null || incomplete == null,
+                "Cannot import the configuration: " + incomplete + ". If it was interrupted, repeat it");
+        Version version = files.parse(snapshot == null ? NOTHING : snapshot, Version.NONE);
+        var action = Binder.get(environment).bind("spring.config.on-not-found", ConfigDataNotFoundAction.class);
+        for (Slot slot : version.documents().keySet()) {
+            if (action.orElse(null) != ConfigDataNotFoundAction.IGNORE
+                    && !slot.location().isOptional()) {
                 String failed = "Cannot import '" + slot.location() + "': ";
                 Assert.state(snapshot != null, failed + outage);
                 files.missing(slot, version).ifPresent(missing -> {
@@ -103,33 +114,26 @@ public final class ConfigImport implements AutoCloseable {
             }
         }
         sources.installFirst(version, environment.getPropertySources());
-        running.imported();
-        processors = running;
+        return version;
     }
 
     /**
-     * Closes these imports and removes their files, if the environment has gained another import since they were loaded.
+     * Removes the files of the closed imports from an environment that a restart uses again.
      *
-     * @return whether it has
+     * @param environment any environment
      */
-    public boolean discardIfIncomplete() {
-        if (RefreshLink.newSlots(environment).stream().allMatch(sources::has)) {
-            return false;
-        }
-        close();
-        PostProcessors.byName(environment).keySet().stream()
-                .filter(sources::isInstalled)
-                .forEach(environment.getPropertySources()::remove);
-        return true;
+    public static void removeClosed(ConfigurableEnvironment environment) {
+        RefreshLink.of(environment).closed().forEach(closed -> closed.removeFrom(environment));
     }
 
-    private void startWatch(Duration wait) {
-        try {
-            watch.start(wait);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while importing the configuration", interrupted);
-        }
+    /**
+     * Removes the files of these imports.
+     *
+     * @param target an environment that has them
+     */
+    public void removeFrom(ConfigurableEnvironment target) {
+        MutablePropertySources all = target.getPropertySources();
+        Sources.byName(all).keySet().stream().filter(sources::isInstalled).forEach(all::remove);
     }
 
     /**
@@ -140,28 +144,31 @@ public final class ConfigImport implements AutoCloseable {
     public void absorb(ConfigImport other) {
         other.close();
         watch.close();
-        boolean isReachable = watch.outage().isEmpty();
+        boolean isReachable = watch.outage == null;
         files.absorb(other.files);
         sources.absorb(other.sources);
-        Objects.requireNonNull(processors).inherit(Objects.requireNonNull(other.processors));
+        processors.inherit(other.processors);
         watch = new FileWatch(client, files.selection(), thread);
-        updates = new ConfigUpdates(watch, files, sources, thread);
-        startWatch(isReachable ? deadline : Duration.ZERO);
+        watch.await(isReachable ? deadline : Duration.ZERO, true);
     }
 
     /**
      * Connects the imports to the context that will receive their changes.
      *
      * @param context the context, which has no beans yet
-     * @param applied the post-processors of its environment
+     * @param applied the post-processors of its environment, which differ from those of a bootstrap context
      */
     public void attach(ConfigurableApplicationContext context, PostProcessors applied) {
-        applied.inherit(Objects.requireNonNull(processors));
+        applied.inherit(processors);
         processors = applied;
         if (Libraries.HAS_CLOUD) {
-            RefreshLink.add(context.getEnvironment(), sources);
-            sources.follow(CloudRefresh.DECRYPTED, context.getEnvironment().getPropertySources());
-            CloudRefresh.retainLink(context);
+            ConfigurableEnvironment own = context.getEnvironment();
+            RefreshLink.of(own).closed().forEach(closed -> applied.inherit(closed.processors));
+            PropertySource<?> decrypted = own.getPropertySources().get(CloudRefresh.DECRYPTED);
+            if (decrypted != null) {
+                own.getPropertySources().replace(decrypted.getName(), sources.follow(decrypted.getName(), decrypted));
+            }
+            CloudRefresh.retainLink(context, RefreshLink.add(own, this));
         }
     }
 
@@ -172,17 +179,30 @@ public final class ConfigImport implements AutoCloseable {
      * @param target its part in each update
      */
     public void start(ConfigurableApplicationContext context, ConfigUpdates.Target target) {
-        updates.start(context, new Replay(context, sources, Objects.requireNonNull(processors)), target);
+        updates = new ConfigUpdates(watch, files, new Replay(context, sources, processors), target);
+        updates.start(thread);
     }
 
-    /** {@return the object that applies and reports later changes} */
-    public ConfigUpdates updates() {
-        return updates;
+    /** {@return the health details, which contain no values} */
+    public Map<String, Object> details() {
+        Version version = sources.version();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("revision", version.revision());
+        details.put("files", version.files());
+        List<String> problems = updates == null ? List.of() : updates.problems().toList();
+        if (!problems.isEmpty()) {
+            details.put("problems", problems);
+        }
+        return details;
+    }
+
+    boolean isClosed() {
+        return thread.isShutdown();
     }
 
     @Override
     public void close() {
-        updates.stop();
+        Optional.ofNullable(updates).ifPresent(ConfigUpdates::stop);
         thread.shutdown();
         client.close();
     }

@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import io.balsa.client.KeyValue;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.DateTimeException;
 import java.util.LinkedHashMap;
@@ -7,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,7 +18,6 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.util.StringUtils;
 
@@ -27,8 +26,6 @@ public final class ConfigUpdates {
     private static final Log LOG = LogFactory.getLog(ConfigUpdates.class);
     /** Bounded, because a listener may be waiting for the shutdown, as in {@code System.exit}. */
     private static final long STOP_SECONDS = 10;
-
-    private static final long RETRY_SECONDS_MAX = 60;
 
     /** The application's part in an update. */
     public interface Target {
@@ -50,187 +47,140 @@ public final class ConfigUpdates {
 
     private final FileWatch watch;
     private final ImportedFiles files;
+    private final Replay replay;
     private final ImportedSources sources;
-    private final ScheduledExecutorService thread;
+    private final Target target;
     private final CreationGate gate = new CreationGate();
+    private final @Nullable CloudRefresh cloud;
+    /** Keeps the changes apart from Spring Cloud's refresh. */
+    private final Object lock;
+
     private final AtomicBoolean isQueued = new AtomicBoolean();
     private final ReentrantLock updating = new ReentrantLock();
     private volatile boolean isStopped;
     private volatile @Nullable String rejection;
     private volatile @Nullable String refreshFailure;
-    private @Nullable Future<?> retry;
-    private boolean isOutageLogged;
-    private boolean isIncompleteLogged;
-    private boolean isRestrictionLogged;
+    /** The files of the last attempt, unless it has succeeded. */
+    private @Nullable Map<String, KeyValue> rejected;
 
-    ConfigUpdates(FileWatch watch, ImportedFiles files, ImportedSources sources, ScheduledExecutorService thread) {
+    private Set<String> logged = Set.of();
+
+    ConfigUpdates(FileWatch watch, ImportedFiles files, Replay replay, Target target) {
         this.watch = watch;
         this.files = files;
-        this.sources = sources;
-        this.thread = thread;
+        this.replay = replay;
+        this.target = target;
+        sources = replay.sources();
+        cloud = Libraries.HAS_CLOUD ? new CloudRefresh(replay.context(), gate) : null;
+        lock = cloud == null ? replay.context().getEnvironment() : cloud.lock();
     }
 
-    void start(ConfigurableApplicationContext context, Replay replay, Target target) {
-        Update update = new Update(context, replay, target);
-        logFallbacks(null);
+    void start(Executor thread) {
+        if (cloud != null) {
+            Runnable decryptAgain = () -> replay.install(replay.plan(sources.version()), gate);
+            cloud.afterBootstrapRefresh(updating::isHeldByCurrentThread, () -> attempt(decryptAgain));
+        }
+        logWarnings();
         watch.subscribe(() -> {
             if (!isQueued.getAndSet(true)) {
-                thread.execute(() -> update(update));
+                thread.execute(this::update);
             }
         });
     }
 
-    /** The changes to one context. They hold a lock, which keeps them apart from Spring Cloud's refresh. */
-    private final class Update {
-        private final ConfigurableApplicationContext context;
-        private final Replay replay;
-        private final Target target;
-        private final @Nullable CloudRefresh cloud;
-        private final Object lock;
-
-        Update(ConfigurableApplicationContext context, Replay replay, Target target) {
-            this.context = context;
-            this.replay = replay;
-            this.target = target;
-            cloud = Libraries.HAS_CLOUD ? new CloudRefresh(context, gate) : null;
-            lock = cloud == null ? context.getEnvironment() : cloud.lock();
-            if (cloud != null) {
-                cloud.afterBootstrapRefresh(() -> {
-                    if (!updating.isHeldByCurrentThread()) {
-                        attempt(() -> install(sources.version()));
-                    }
-                });
-            }
-        }
-
-        /** @throws UnusableConfigException if the application keeps its values */
-        void apply(Version version) {
-            Version previous = sources.version();
-            Set<String> names = version.changesSince(previous);
-            synchronized (lock) {
-                install(version);
-                if (!names.isEmpty()) {
-                    refreshFailure = null;
-                    target.refresh(() -> refreshOrRevert(version, previous, names));
-                }
-            }
-            rejection = null;
-            logFallbacks(previous);
-            if (!names.isEmpty()) {
-                LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
-                        + names.size());
-                attempt(() -> target.changed(version.revision(), names));
-            }
-        }
-
-        private void install(Version version) {
-            ImportedSources.Plan plan = replay.plan(version);
-            gate.whileIdle(() -> sources.install(plan, context.getEnvironment().getPropertySources()));
-        }
-
-        /** Only creating a bean shows whether it accepts a value, so a bad value is in the environment until then. */
-        private void refreshOrRevert(Version version, Version previous, Set<String> names) {
-            RedactedException invalid = refreshUntilInvalid(names);
-            if (invalid == null) {
-                return;
-            }
-            install(previous);
-            if (refreshUntilInvalid(names) == null) {
-                throw new UnusableConfigException(
-                        "revision " + version.revision() + " has a value that does not bind: " + invalid.getMessage());
-            }
-            install(version); // The change is not the cause, and a broken bean must not block all changes.
-            steps(names).forEach(ConfigUpdates.this::attempt);
-        }
-
-        /** Refreshes the beans, and returns the first failure that an invalid value explains. */
-        private @Nullable RedactedException refreshUntilInvalid(Set<String> names) {
-            for (Runnable step : steps(names)) {
-                Throwable failure = run(step);
-                if (failure != null && isInvalidValue(failure)) {
-                    return new RedactedException(failure);
-                }
-                report(failure);
-            }
-            return null;
-        }
-
-        private List<Runnable> steps(Set<String> names) {
-            return cloud == null ? List.of() : cloud.steps(names);
-        }
-    }
-
-    private void update(Update update) {
+    private void update() {
         isQueued.set(false);
-        whileUpdating(() -> {
-            logWatch();
-            watch.takeChanged().ifPresent(snapshot -> apply(snapshot, update, 0));
-        });
-    }
-
-    private void whileUpdating(Runnable step) {
         updating.lock();
         try {
-            attempt(step);
+            attempt(this::logWarnings);
+            watch.takeChanged().ifPresent(snapshot -> attempt(() -> apply(snapshot)));
         } finally {
             updating.unlock();
         }
     }
 
-    /** @param waited the seconds since the previous attempt with this snapshot, or 0 */
-    private void apply(FileWatch.Snapshot snapshot, Update update, long waited) {
-        if (retry != null) {
-            retry.cancel(false);
-        }
+    private void apply(FileWatch.Snapshot snapshot) {
         try {
-            update.apply(files.parse(snapshot, sources.version()));
+            Version version = files.parse(snapshot, sources.version());
+            // A reconnection must not repeat a rejected change.
+            if (!snapshot.files().equals(rejected)) {
+                rejected = snapshot.files();
+                apply(version);
+            }
         } catch (UnusableConfigException unusable) {
-            if (waited == 0) {
-                LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
-            }
+            LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
             rejection = unusable.getMessage();
-            if (unusable instanceof UnusableConfigException.InPostProcessor) {
-                long pause = Math.min(2 * waited + 1, RETRY_SECONDS_MAX);
-                retry = thread.schedule(
-                        () -> whileUpdating(() -> apply(snapshot, update, pause)), pause, TimeUnit.SECONDS);
-            }
         }
     }
 
-    /** Logs each state of the watch when it begins. */
-    private void logWatch() {
-        String outage = watch.outage().orElse(null);
-        if (outage != null && !isOutageLogged) {
-            LOG.warn("Cannot read the configuration; retrying: " + outage);
+    /** @throws UnusableConfigException if the application keeps its values */
+    private void apply(Version version) {
+        Set<String> names = version.changesSince(sources.version());
+        synchronized (lock) {
+            if (names.isEmpty()) {
+                sources.relabel(version);
+            } else {
+                Replay.Change revert = replay.install(replay.plan(version), gate);
+                refreshFailure = null;
+                target.refresh(() -> refreshOrRevert(version, revert, names));
+            }
         }
-        isOutageLogged = outage != null;
-        String incomplete = incomplete();
-        if (incomplete != null && !isIncompleteLogged) {
-            LOG.warn(StringUtils.capitalize(incomplete));
+        rejected = null;
+        rejection = null;
+        logWarnings();
+        if (!names.isEmpty()) {
+            LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
+                    + names.size());
+            target.changed(version.revision(), names);
         }
-        isIncompleteLogged = incomplete != null;
-        String restriction = watch.restriction().orElse(null);
-        if (restriction != null && !isRestrictionLogged) {
-            LOG.warn(StringUtils.capitalize(restriction));
+    }
+
+    /** Only creating a bean shows whether it accepts a value, so a bad value is in the environment until then. */
+    private void refreshOrRevert(Version version, Replay.Change revert, Set<String> names) {
+        List<Runnable> steps = cloud == null ? List.of() : cloud.steps(names);
+        RedactedException invalid = refreshUntilInvalid(steps);
+        if (invalid == null) {
+            return;
         }
-        isRestrictionLogged = restriction != null;
+        Replay.Change change = replay.install(revert, gate);
+        if (refreshUntilInvalid(steps) == null) {
+            throw new UnusableConfigException("revision " + version.revision() + " has a value that does not bind: "
+                    + invalid.getMessage() + ". It holds back later pushes too; revert it, or restart the application");
+        }
+        replay.install(change, gate); // The change is not the cause, and a broken bean must not block all changes.
+        steps.forEach(this::attempt);
+    }
+
+    /** Refreshes the beans, and returns the first failure that an invalid value explains. */
+    private @Nullable RedactedException refreshUntilInvalid(List<Runnable> steps) {
+        for (Runnable step : steps) {
+            Throwable failure = run(step);
+            if (failure != null && isInvalidValue(failure)) {
+                return new RedactedException(failure);
+            }
+            report(failure);
+        }
+        return null;
+    }
+
+    /** Logs each state of the watch and of the files when it begins, although its description may change. */
+    private void logWarnings() {
+        Map<String, @Nullable String> states = new LinkedHashMap<>();
+        String outage = watch.outage;
+        states.put("outage", outage == null ? null : "cannot read the configuration; retrying: " + outage);
+        states.put("restriction", watch.restriction);
+        states.put("incomplete", incomplete());
+        sources.version().warnings().forEach(warning -> states.put(warning, warning));
+        states.values().removeIf(Objects::isNull);
+        Map<String, @Nullable String> begun = new LinkedHashMap<>(states);
+        begun.keySet().removeAll(logged);
+        begun.values().forEach(state -> LOG.warn(StringUtils.capitalize(String.valueOf(state))));
+        logged = states.keySet();
     }
 
     private @Nullable String incomplete() {
-        return watch.incomplete()
-                .map(push -> push + "; keeping the current values. If it was interrupted, repeat it")
-                .orElse(null);
-    }
-
-    private void logFallbacks(@Nullable Version logged) {
-        sources.version().fallbacks().stream()
-                .filter(key -> logged == null || !logged.fallbacks().contains(key))
-                .forEach(key -> LOG.warn("Importing " + key + ", because its prefix has no file that"
-                        + " spring.config.name selects. Such a file would replace it; to keep it, import it by name"));
-        sources.version().replaced().stream()
-                .filter(key -> logged == null || !logged.replaced().contains(key))
-                .forEach(key -> LOG.warn("Not importing " + key + ", because spring.config.name selects another file"
-                        + " under its prefix. To import both, add 'application' to spring.config.name"));
+        String push = watch.incomplete;
+        return push == null ? null : push + "; keeping the current values. If it was interrupted, repeat it";
     }
 
     /** Returns whether a value explains a failure, as opposed to a passing cause such as an unreachable database. */
@@ -269,24 +219,10 @@ public final class ConfigUpdates {
         }
     }
 
-    /** {@return the health details, which contain no values} */
-    public Map<String, Object> details() {
-        Version version = sources.version();
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("revision", version.revision());
-        details.put("files", version.files());
-        List<String> problems = Stream.of(
-                        watch.outage().orElse(null),
-                        watch.restriction().orElse(null),
-                        incomplete(),
-                        rejection,
-                        refreshFailure)
-                .filter(Objects::nonNull)
-                .toList();
-        if (!problems.isEmpty()) {
-            details.put("problems", problems);
-        }
-        return details;
+    /** Returns what prevents changes or has failed in the last one, without any value. */
+    Stream<String> problems() {
+        return Stream.of(watch.outage, watch.restriction, incomplete(), rejection, refreshFailure)
+                .filter(Objects::nonNull);
     }
 
     /** Waits for the current step, so that no bean is created while the context destroys the others. */

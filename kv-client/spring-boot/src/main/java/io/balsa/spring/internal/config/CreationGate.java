@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.Scope;
@@ -16,13 +17,8 @@ final class CreationGate {
         return new GuardedScope(scope, this);
     }
 
-    /** Returns the scope behind the gates of all imports. */
-    static Scope unguarded(Scope scope) {
-        return scope instanceof GuardedScope guarded ? unguarded(guarded.scope) : scope;
-    }
-
     /** Runs a change as soon as no bean is being created. */
-    synchronized void whileIdle(Runnable change) {
+    synchronized <T> T whileIdle(Supplier<T> change) {
         try {
             while (creations > 0) {
                 wait();
@@ -31,16 +27,7 @@ final class CreationGate {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(interrupted);
         }
-        change.run();
-    }
-
-    private Object create(ObjectFactory<?> factory) {
-        count(1);
-        try {
-            return factory.getObject();
-        } finally {
-            count(-1);
-        }
+        return change.get();
     }
 
     private synchronized void count(int difference) {
@@ -51,7 +38,14 @@ final class CreationGate {
     private record GuardedScope(Scope scope, CreationGate gate) implements Scope {
         @Override
         public Object get(String name, ObjectFactory<?> factory) {
-            return scope.get(name, () -> gate.create(factory));
+            return scope.get(name, () -> {
+                gate.count(1);
+                try {
+                    return factory.getObject();
+                } finally {
+                    gate.count(-1);
+                }
+            });
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.balsa.spring.internal.config;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Change;
 import io.balsa.client.Changes;
@@ -8,7 +11,6 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
-import io.balsa.client.Watched;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -45,13 +46,20 @@ final class FileWatch implements WatchListener {
     private final Selection selection;
     private final ScheduledExecutorService timer;
     private final CountDownLatch responded = new CountDownLatch(1);
+    /** Also opens if all servers fail. */
+    private final CountDownLatch settled = new CountDownLatch(1);
+
     private volatile Runnable listener = () -> {};
     private final AtomicReference<@Nullable Snapshot> pending = new AtomicReference<>();
-    private volatile @Nullable String outage = "no server has responded";
     private volatile CompletableFuture<Watch> opened = new CompletableFuture<>();
     private volatile boolean isClosed;
-    private volatile @Nullable String incomplete;
-    private volatile @Nullable String restriction;
+
+    /** Why no files can be read. Like the next two fields, only this class writes it. */
+    volatile @Nullable String outage = "no server has responded";
+    /** Describes the push whose marker holds back the files. */
+    volatile @Nullable String incomplete;
+    /** Describes what the application misses because of its permissions. */
+    volatile @Nullable String restriction;
 
     // Accessed only by the watch's calls, which never overlap.
     private final Map<String, KeyValue> files = new HashMap<>();
@@ -63,23 +71,33 @@ final class FileWatch implements WatchListener {
     private boolean isRestricted;
     private boolean wasFullyPermitted;
 
+    /** Starts the watch, which ends with the client. */
     FileWatch(BalsaClient client, Selection selection, ScheduledExecutorService timer) {
         this.client = client;
         this.selection = selection;
         this.timer = timer;
+        open(false);
     }
 
-    /** Starts the watch, which ends with the client, and waits for complete files, a denial or the deadline. */
-    void start(Duration deadline) throws InterruptedException {
-        open(false);
-        boolean unused = responded.await(TimeUnit.NANOSECONDS.convert(deadline), TimeUnit.NANOSECONDS);
+    /**
+     * Waits for complete files or a denial, and returns whether either has arrived.
+     *
+     * @param waitsForOutage whether to keep waiting after all servers have failed
+     */
+    boolean await(Duration deadline, boolean waitsForOutage) {
+        try {
+            boolean unused = (waitsForOutage ? responded : settled).await(NANOSECONDS.convert(deadline), NANOSECONDS);
+            return responded.getCount() == 0;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while importing the configuration", interrupted);
+        }
     }
 
     private void open(boolean restricted) {
         isRestricted = restricted;
         reset(0);
-        Watched watched = restricted ? selection.restricted() : selection.complete();
-        opened = client.watchAsync(watched.initial(), this);
+        opened = client.watchAsync((restricted ? selection.restricted() : selection.complete()).initial(), this);
         if (isClosed) {
             close();
         }
@@ -102,20 +120,6 @@ final class FileWatch implements WatchListener {
         return Optional.ofNullable(pending.getAndSet(null));
     }
 
-    Optional<String> outage() {
-        return Optional.ofNullable(outage);
-    }
-
-    /** Describes the push whose marker holds back the files. */
-    Optional<String> incomplete() {
-        return Optional.ofNullable(incomplete);
-    }
-
-    /** Describes what the application misses because of its permissions. */
-    Optional<String> restriction() {
-        return Optional.ofNullable(restriction);
-    }
-
     @Override
     public void reset(long revision) {
         markers.clear();
@@ -129,10 +133,10 @@ final class FileWatch implements WatchListener {
         boolean isRelevant = false;
         for (Change change : changes.changes()) {
             String key = change.key().text();
-            if (key != null && selection.markers().contains(key)) {
+            if (key != null && selection.markers.contains(key)) {
                 isRelevant = true;
                 change.now().ifPresentOrElse(marker -> markers.put(key, printable(marker)), () -> markers.remove(key));
-            } else if (key != null && selection.files().contains(key)) {
+            } else if (key != null && selection.files.contains(key)) {
                 isRelevant = true;
                 if (change.now().isPresent()) {
                     files.put(key, change.now().get());
@@ -163,14 +167,14 @@ final class FileWatch implements WatchListener {
     private void publish(long revision) {
         wasFullyPermitted |= !isRestricted;
         restriction = isRestricted ? selection.restriction() : null;
+        outage = null;
         if (markers.isEmpty()) {
             pending.set(new Snapshot(revision, Map.copyOf(files), Set.copyOf(deleted)));
             incomplete = null;
-            outage = null;
             responded.countDown();
+            settled.countDown();
         } else {
             incomplete = "a push or rollback of '" + markers.get(markers.firstKey()) + "' is incomplete";
-            outage = null;
         }
         listener.run();
     }
@@ -178,6 +182,7 @@ final class FileWatch implements WatchListener {
     @Override
     public void disconnected(String reason) {
         outage = reason;
+        settled.countDown();
         listener.run();
     }
 
@@ -187,8 +192,9 @@ final class FileWatch implements WatchListener {
             timer.execute(() -> open(true));
             return;
         }
-        disconnected(String.valueOf(reason.getMessage()));
+        outage = String.valueOf(reason.getMessage());
         responded.countDown();
-        var unused = timer.schedule(() -> open(false), DENIED_RETRY_SECONDS, TimeUnit.SECONDS);
+        disconnected(outage);
+        var unused = timer.schedule(() -> open(false), DENIED_RETRY_SECONDS, SECONDS);
     }
 }

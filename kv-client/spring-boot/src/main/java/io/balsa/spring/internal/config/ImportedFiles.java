@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
 
 /** Determines which keys an application imports, and turns a snapshot of them into a {@link Version}. */
 final class ImportedFiles {
@@ -45,9 +47,8 @@ final class ImportedFiles {
                         files.removeIf(higher -> higher.key().equals(file.key()) && !file.isFallback());
                         files.add(file);
                     }
-                    filesByLocation
-                            .computeIfAbsent(location, unused -> new ArrayList<>())
-                            .addAll(ofLocation);
+                    List<Location.File> known = filesByLocation.computeIfAbsent(location, unused -> new ArrayList<>());
+                    known.addAll(ofLocation);
                 }
             }
             filesBySlot.put(slot, files);
@@ -66,11 +67,8 @@ final class ImportedFiles {
     }
 
     Selection selection() {
-        Set<String> keys = filesBySlot.values().stream()
-                .flatMap(List::stream)
-                .map(Location.File::key)
-                .collect(Collectors.toUnmodifiableSet());
-        return Selection.of(List.copyOf(filesByLocation.keySet()), keys);
+        return new Selection(
+                filesByLocation.keySet(), filesBySlot.values().stream().flatMap(List::stream));
     }
 
     /** Describes what a version lacks if a slot's import is mandatory. */
@@ -85,10 +83,9 @@ final class ImportedFiles {
         if (locations.stream().anyMatch(location -> hasAny(location, version.files()))) {
             return Optional.empty();
         }
-        return Optional.of(locations.stream()
-                .flatMap(location -> location.stems().stream())
-                .collect(Collectors.joining(
-                        ".yml, ", "there is no key ", ".yml or .properties, and none for an active profile")));
+        Stream<String> stems = locations.stream().flatMap(location -> location.stems().stream());
+        String keys = stems.collect(Collectors.joining(".yml, "));
+        return Optional.of("there is no key " + keys + ".yml or .properties, and none for an active profile");
     }
 
     private List<Location.File> files(Location location) {
@@ -107,19 +104,19 @@ final class ImportedFiles {
     Version parse(FileWatch.Snapshot snapshot, Version previous) {
         Set<String> existing = snapshot.files().keySet();
         for (Location location : filesByLocation.keySet()) {
-            if (hasAny(location, previous.files())
-                    && !hasAny(location, existing)
-                    && !hasAny(location, snapshot.deleted())) {
+            boolean isAccountedFor = hasAny(location, existing) || hasAny(location, snapshot.deleted());
+            if (hasAny(location, previous.files()) && !isAccountedFor) {
                 throw new UnusableConfigException(
                         location.defaultStem() + "*", "is missing, as in a new, empty cluster; push the files again");
             }
         }
         Set<String> found = new LinkedHashSet<>();
-        List<String> fallbacks = new ArrayList<>();
-        List<List<EnumerablePropertySource<?>>> documents = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        Map<Slot, List<PropertySource<?>>> documents = new LinkedHashMap<>();
         Set<String> foundInBootstrap = new HashSet<>();
         filesBySlot.forEach((slot, files) -> {
-            List<EnumerablePropertySource<?>> ofSlot = new ArrayList<>();
+            FileParser own = bootstrapParsers.getOrDefault(slot, parser);
+            List<PropertySource<?>> ofSlot = new ArrayList<>();
             for (Location.File file : files) {
                 KeyValue stored = snapshot.files().get(file.key());
                 if (stored == null || isReplaced(file, existing)) {
@@ -131,19 +128,23 @@ final class ImportedFiles {
                     isFirst = foundInBootstrap.add(file.key());
                 }
                 if (isFirst) {
-                    ofSlot.addAll(bootstrapParsers
-                            .getOrDefault(slot, parser)
-                            .parse(file.key(), file.extension(), stored.valueBytes()));
+                    ofSlot.addAll(own.parse(file.key(), file.extension(), stored.valueBytes()));
                     if (file.isFallback()) {
-                        fallbacks.add(file.key());
+                        warnings.add(
+                                "importing " + file.key() + ", because its prefix has no file that"
+                                        + " spring.config.name selects. Such a file would replace it; to keep it, import it by name");
                     }
                 }
             }
-            documents.add(ofSlot);
+            documents.put(slot, ofSlot);
         });
-        List<String> replaced =
-                existing.stream().filter(key -> !found.contains(key)).sorted().toList();
-        return new Version(snapshot.revision(), List.copyOf(found), fallbacks, replaced, documents);
+        for (String key : new TreeSet<>(existing)) {
+            if (!found.contains(key)) {
+                warnings.add("not importing " + key + ", because spring.config.name selects another file under its"
+                        + " prefix. To import both, add 'application' to spring.config.name");
+            }
+        }
+        return new Version(snapshot.revision(), List.copyOf(found), warnings, documents);
     }
 
     private boolean isReplaced(Location.File file, Set<String> existing) {

@@ -1,17 +1,16 @@
 package io.balsa.spring.internal.config;
 
+import io.balsa.spring.internal.config.SourceView.Content;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.function.SingletonSupplier;
@@ -25,50 +24,42 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ImportedSources {
     /**
-     * The unprocessed sources of a version, which show their own documents until a later generation is installed.
+     * The unprocessed sources of a version, which show their own documents until another generation replaces them.
      *
      * @param sources the sources of each slot by the name of its marker, both with the highest precedence first
      */
-    record Generation(long number, Version version, Map<String, List<PropertySource<?>>> sources) {
-        List<String> names() {
-            return sources.values().stream()
-                    .flatMap(List::stream)
-                    .map(PropertySource::getName)
-                    .toList();
-        }
-    }
+    record Generation(long number, Version version, Map<String, List<PropertySource<?>>> sources) {}
 
     /**
-     * A change to the environment.
+     * A change from one list of sources to another, both by name.
      *
-     * @param order the names of all sources after the change, highest precedence first
-     * @param results the generation's sources after post-processing, and those that post-processors add, by name
-     * @param derived the sources other than the generation's that change, by name, with null for those to remove
-     * @param keepsWrappers whether the old sources stay and forward, because their wrappers cannot be recreated
+     * @param keepsWrappers whether the old imported sources stay and forward, because their wrappers cannot be recreated
+     * @param restored what was forwarded before the change that this one reverts, if any
      */
     record Plan(
             Generation generation,
-            List<String> order,
-            Map<String, PropertySource<?>> results,
-            Map<String, @Nullable PropertySource<?>> derived,
-            boolean keepsWrappers) {}
+            Map<String, PropertySource<?>> before,
+            Map<String, PropertySource<?>> after,
+            boolean keepsWrappers,
+            Map<String, Supplier<Content>> restored) {}
 
-    /** @param forwarded the processed content for the old sources of each slot, and for each old derived source */
-    private record State(Generation generation, Map<String, Supplier<SourceView.Content>> forwarded) {}
+    /**
+     * @param newest the highest number of any generation so far, which after a revert is not the current one's
+     * @param forwarded the processed content for the other generations' sources of each slot, and for derived sources
+     */
+    private record State(Generation generation, long newest, Map<String, Supplier<Content>> forwarded) {}
 
-    private final List<Slot> slots;
-    private volatile State current;
+    private static final String VERSION = " (version ";
+
+    private volatile State current = new State(new Generation(0, Version.NONE, Map.of()), 0, Map.of());
     /** The object that has absorbed this one, or else this one. */
     private volatile ImportedSources owner = this;
     /** The marker of each installed source, by their names. Only one thread installs at a time. */
     private final Map<String, String> installed = new HashMap<>();
 
-    ImportedSources(List<Slot> slots) {
-        this.slots = new ArrayList<>(slots);
-        Map<String, List<PropertySource<?>>> none = new LinkedHashMap<>();
-        slots.forEach(slot -> none.put(slot.name(), List.of()));
-        Version empty = new Version(0, List.of(), List.of(), List.of(), Collections.nCopies(slots.size(), List.of()));
-        current = new State(new Generation(0, empty, none), Map.of());
+    /** Returns whether a name is that of any import's document. */
+    static boolean isFile(String name) {
+        return name.startsWith(Slot.SCHEME) && name.contains(VERSION);
     }
 
     Generation generation() {
@@ -79,174 +70,133 @@ final class ImportedSources {
         return generation().version();
     }
 
-    boolean has(Slot slot) {
-        return generation().sources().containsKey(slot.name());
-    }
-
     boolean isInstalled(String name) {
         return installed.containsKey(name);
     }
 
     Generation prepare(Version version) {
-        long number = generation().number() + 1;
+        long number = current.newest + 1;
         Map<String, List<PropertySource<?>>> sources = new LinkedHashMap<>();
-        for (int index = 0; index < slots.size(); index++) {
-            Slot slot = slots.get(index);
+        version.documents().forEach((slot, documents) -> {
             List<PropertySource<?>> ofSlot = new ArrayList<>();
-            for (PropertySource<?> document : version.documents().get(index)) {
-                String name = document.getName() + slot.qualifier() + " (version " + number + ")";
-                ofSlot.add(view(name, document, number, slot.name()));
-            }
+            String suffix = slot.qualifier() + VERSION + number + ")";
+            documents.forEach(one -> ofSlot.add(view(one.getName() + suffix, one, number, slot.name())));
             if (ofSlot.isEmpty()) { // A slot without files also needs a source that can forward.
-                ofSlot.add(view(slot.name() + " (version " + number + ")", null, number, slot.name()));
+                ofSlot.add(view(slot.name() + VERSION + number + ")", null, number, slot.name()));
             }
             sources.put(slot.name(), ofSlot);
-        }
+        });
         return new Generation(number, version, sources);
     }
 
-    /** Returns a source that shows {@code own} up to a generation, and then what is forwarded to {@code position}. */
-    private PropertySource<?> view(String name, @Nullable PropertySource<?> own, long lastGeneration, String position) {
-        SourceView.Content content = SourceView.of(own);
+    /** Returns a source that shows {@code own} for one generation, and then what is forwarded to {@code position}. */
+    private PropertySource<?> view(String name, @Nullable PropertySource<?> own, long generation, String position) {
+        Content content = SourceView.of(own);
         return SourceView.source(name, () -> {
             State now = owner.current;
-            Supplier<SourceView.Content> forwarded =
-                    now.generation().number() > lastGeneration ? now.forwarded().get(position) : null;
+            boolean isReplaced = generation != now.generation.number && generation <= now.newest;
+            Supplier<Content> forwarded = isReplaced ? now.forwarded.get(position) : null;
             return forwarded == null ? content : forwarded.get();
         });
     }
 
-    /** Adds the current, unprocessed sources to those of their slots that an environment has. */
-    void share(MutablePropertySources target) {
-        generation().sources().forEach((marker, sources) -> {
-            for (PropertySource<?> source : sources) {
-                if (target.contains(marker) && !target.contains(source.getName())) {
-                    target.addBefore(marker, source);
-                }
-            }
-        });
-    }
-
-    /** Makes a derived source forward after the next change, also in the child contexts that copy it until then. */
-    void follow(String name, MutablePropertySources sources) {
-        PropertySource<?> source = sources.get(name);
-        if (source != null) {
-            sources.replace(name, view(name, source, generation().number(), name));
+    /** Returns a view of a derived source, which changes with the files also in the child contexts that copy it. */
+    PropertySource<?> follow(String name, @Nullable PropertySource<?> source) {
+        if (source == null || !current.forwarded.containsKey(name) || !SourceView.isBehind(source)) {
+            publish(generation(), Map.of(name, SingletonSupplier.of(SourceView.of(source))));
         }
+        return view(name, null, 0, name);
     }
 
-    /** Adds the first files to an environment whose post-processors are yet to run. */
-    void installFirst(Version version, MutablePropertySources sources) {
-        current = new State(prepare(version), Map.of());
-        share(sources);
-        recordInstalled();
+    private void publish(Generation generation, Map<String, Supplier<Content>> changes) {
+        Map<String, Supplier<Content>> forwarded = new HashMap<>(current.forwarded);
+        forwarded.putAll(changes);
+        current = new State(generation, Math.max(current.newest, generation.number), forwarded);
+        generation.sources.forEach((marker, all) -> all.forEach(source -> installed.put(source.getName(), marker)));
+    }
+
+    /** Adds the first files to an environment. */
+    void installFirst(Version version, MutablePropertySources all) {
+        publish(prepare(version), Map.of());
+        generation().sources.forEach((marker, ofSlot) -> ofSlot.forEach(source -> all.addBefore(marker, source)));
+    }
+
+    /** Takes over a version that has the same properties as the current one. */
+    void relabel(Version version) {
+        publish(new Generation(generation().number, version, generation().sources), Map.of());
     }
 
     /** Takes over the first files of a bootstrap context, which have the lowest precedence. */
     void absorb(ImportedSources other) {
-        Map<String, List<PropertySource<?>>> sources =
-                new LinkedHashMap<>(generation().sources());
-        List<List<EnumerablePropertySource<?>>> documents =
-                new ArrayList<>(version().documents());
-        for (int index = 0; index < other.slots.size(); index++) {
-            Slot slot = other.slots.get(index);
-            if (!has(slot)) {
-                slots.add(slot);
-                sources.put(slot.name(), other.generation().sources().getOrDefault(slot.name(), List.of()));
-                documents.add(other.version().documents().get(index));
+        Map<String, List<PropertySource<?>>> sources = new LinkedHashMap<>(generation().sources);
+        var documents = new LinkedHashMap<>(version().documents());
+        other.version().documents().forEach((slot, ofSlot) -> {
+            if (sources.putIfAbsent(slot.name(), other.generation().sources.get(slot.name())) == null) {
+                documents.put(slot, ofSlot);
             }
-        }
+        });
         Version own = version();
-        List<String> files = Stream.concat(own.files().stream(), other.version().files().stream())
-                .distinct()
-                .toList();
-        Version both = new Version(own.revision(), files, own.fallbacks(), own.replaced(), documents);
-        current = new State(new Generation(generation().number(), both, sources), Map.of());
-        recordInstalled();
+        var files = Stream.concat(own.files().stream(), other.version().files().stream());
+        Version both = new Version(own.revision(), files.distinct().toList(), own.warnings(), documents);
+        publish(new Generation(generation().number, both, sources), Map.of());
         other.owner = this;
     }
 
-    private void recordInstalled() {
-        generation()
-                .sources()
-                .forEach((marker, added) -> added.forEach(source -> installed.put(source.getName(), marker)));
-    }
-
-    void install(Plan plan, MutablePropertySources sources) {
-        long last = generation().number();
-        List<String> old = plan.keepsWrappers() ? List.of() : List.copyOf(installed.keySet());
-        // First, everything that will change becomes a view of its old content. A post-processor's copy is none yet.
-        for (String name : old) {
-            PropertySource<?> source = sources.get(name);
-            if (source != null && !SourceView.isUnwrapped(source)) {
-                sources.replace(name, view(name, source, last, Objects.requireNonNull(installed.get(name))));
+    /** Applies a plan, and returns the one that reverts it. */
+    Plan install(Plan plan, MutablePropertySources all) {
+        List<String> order = List.copyOf(plan.after.keySet());
+        List<String> changed = Stream.concat(order.stream(), plan.before.keySet().stream())
+                .distinct()
+                .filter(name -> !Sources.isSame(plan.before.get(name), plan.after.get(name)))
+                .filter(name -> !(plan.keepsWrappers && isFile(name)))
+                .toList();
+        // First, everything that will change becomes a view of its old content.
+        Map<String, Supplier<Content>> forwarded = slotContents(plan, changed);
+        for (String name : changed) {
+            PropertySource<?> old = all.get(name);
+            if (!isFile(name)) {
+                forwarded.put(name, SingletonSupplier.of(SourceView.of(plan.after.get(name))));
+                if (old == null) {
+                    Sources.put(follow(name, null), order, all);
+                } else {
+                    all.replace(name, follow(name, old));
+                }
+            } else if (old != null && !SourceView.isUnwrapped(old)) {
+                all.replace(name, view(name, old, generation().number, installed.getOrDefault(name, name)));
             }
         }
-        for (String name : plan.derived().keySet()) {
-            if (sources.contains(name)) {
-                follow(name, sources);
-            } else if (plan.order().contains(name)) {
-                put(view(name, null, last, name), plan.order(), sources);
-            }
-        }
+        forwarded.putAll(plan.restored);
+        State previous = current;
 
-        current = new State(plan.generation(), forwarded(plan));
+        publish(plan.generation, forwarded);
 
-        plan.derived().forEach((name, source) -> {
-            if (source == null) {
-                sources.remove(name);
-            } else {
-                put(source, plan.order(), sources);
-            }
-        });
-        for (String name :
-                plan.keepsWrappers() ? List.<String>of() : plan.generation().names()) {
-            PropertySource<?> source = plan.results().get(name);
+        for (String name : changed) { // The new sources come first.
+            PropertySource<?> source = plan.after.get(name);
             if (source != null) {
-                put(source, plan.order(), sources);
+                Sources.put(source, order, all);
+            } else {
+                all.remove(name);
+                installed.remove(name);
             }
         }
-        old.forEach(sources::remove);
-        old.forEach(installed::remove);
-        recordInstalled(); // Even if they were not put in, because Spring Cloud's refresh may do that.
-    }
-
-    /** Puts a source at its position in an order. It is moved only if it must, because it is missing meanwhile. */
-    private static void put(PropertySource<?> source, List<String> order, MutablePropertySources sources) {
-        List<String> present = sources.stream().map(PropertySource::getName).toList();
-        int position = order.indexOf(source.getName());
-        int index = present.indexOf(source.getName());
-        if (index >= 0 && Collections.disjoint(present.subList(0, index), order.subList(position, order.size()))) {
-            sources.replace(source.getName(), source);
-            return;
-        }
-        // Spring Boot's adapter of all other sources stays first.
-        Stream<String> adapter = sources.stream()
-                .limit(1)
-                .filter(ConfigurationPropertySources::isAttachedConfigurationPropertySource)
-                .map(PropertySource::getName);
-        Stream.concat(adapter, order.subList(0, position).stream().filter(present::contains))
-                .reduce((higher, lower) -> lower)
-                .ifPresentOrElse(previous -> sources.addAfter(previous, source), () -> sources.addFirst(source));
+        return new Plan(previous.generation, plan.after, plan.before, plan.keepsWrappers, previous.forwarded);
     }
 
     /**
-     * Returns what the old sources show from now on. That of a slot includes the higher slots, because a lookup may have
-     * passed them before the switch, and the derived sources above it, which have the decrypted values.
+     * Returns what the old sources of each slot show after a change. That includes the higher slots, because a lookup may
+     * have passed them before the switch, and the changed sources above it, which have the decrypted values.
      */
-    private Map<String, Supplier<SourceView.Content>> forwarded(Plan plan) {
-        Map<String, Supplier<SourceView.Content>> forwarded = new HashMap<>(current.forwarded());
-        plan.derived().forEach((name, source) -> forwarded.put(name, SingletonSupplier.of(SourceView.of(source))));
+    private static Map<String, Supplier<Content>> slotContents(Plan plan, List<String> changed) {
+        Map<String, Supplier<Content>> contents = new HashMap<>();
         List<PropertySource<?>> higher = new ArrayList<>();
-        for (String name : plan.order()) {
-            PropertySource<?> source = plan.results().get(name);
-            if (source != null) {
+        plan.after.forEach((name, source) -> {
+            if (isFile(name) || changed.contains(name)) {
                 higher.add(source);
-            } else if (plan.generation().sources().containsKey(name)) {
+            } else if (plan.generation.sources.containsKey(name)) {
                 List<PropertySource<?>> visible = List.copyOf(higher);
-                forwarded.put(name, SingletonSupplier.of(() -> SourceView.merge(visible)));
+                contents.put(name, SingletonSupplier.of(() -> SourceView.merge(visible)));
             }
-        }
-        return forwarded;
+        });
+        return contents;
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.util.Assert;
@@ -53,14 +54,9 @@ record Location(
         String directory = StringUtils.trimTrailingCharacter(path, '/') + "/";
         List<String> stems = new ArrayList<>();
         names.stream().distinct().forEach(name -> stems.add(0, directory + name));
-        return new Location(
-                stems,
-                names.contains(DEFAULT_NAME) ? null : directory + DEFAULT_NAME,
-                extensions.stream()
-                        .map(extension -> new Format("." + extension, extension))
-                        .toList(),
-                false,
-                location.isOptional());
+        String fallback = names.contains(DEFAULT_NAME) ? null : directory + DEFAULT_NAME;
+        Stream<Format> formats = extensions.stream().map(extension -> new Format("." + extension, extension));
+        return new Location(stems, fallback, formats.toList(), false, location.isOptional());
     }
 
     private static Location file(String stem, Format format, ConfigDataLocation location) {
@@ -83,11 +79,7 @@ record Location(
     }
 
     List<String> allStems() {
-        List<String> all = new ArrayList<>(stems);
-        if (fallback != null) {
-            all.add(fallback);
-        }
-        return all;
+        return Stream.concat(stems.stream(), Stream.ofNullable(fallback)).toList();
     }
 
     /** Returns the stem of the files named {@code application}, or that of a single file. */

@@ -2,73 +2,59 @@ package io.balsa.spring.internal.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.SpringApplication;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Leads from the temporary environment of Spring Cloud's refresh to the running imports. The refresh copies all sources
- * of that environment into the application's. It therefore gets the application's own sources: newly loaded ones would
- * never change again, and without any, its post-processors would drop what they have derived from them.
+ * Leads from the environments of Spring Cloud's refresh and restart to the imports that have been loaded before. The
+ * refresh copies all sources of a temporary environment into the application's. It therefore gets the application's own
+ * sources: newly loaded ones would never change again, and without any, its post-processors would drop what they have
+ * derived from them.
  */
-public final class RefreshLink {
-    /** The name of the empty property source that carries the link. */
-    static final String NAME = "balsaImports";
+record RefreshLink(List<ConfigImport> imports) {
+    /** The name of the empty property source that carries the link, and of the unlisted property that returns it. */
+    static final String NAME = "balsa-imports";
 
-    private final List<ImportedSources> imports;
-
-    private RefreshLink(List<ImportedSources> imports) {
-        this.imports = imports;
+    static RefreshLink of(ConfigurableEnvironment environment) {
+        return from(
+                environment.getPropertySources().contains(NAME) ? environment.getProperty(NAME, Object.class) : null);
     }
 
-    static void add(ConfigurableEnvironment environment, ImportedSources imported) {
-        List<ImportedSources> all = new ArrayList<>(imports(environment));
+    /** @param property the value of the property, if any */
+    static RefreshLink from(@Nullable Object property) {
+        return property instanceof RefreshLink link ? link : new RefreshLink(List.of());
+    }
+
+    /** Links an environment to one more import, and no longer to closed ones. Returns the source that does so. */
+    static PropertySource<?> add(ConfigurableEnvironment environment, ConfigImport imported) {
+        List<ConfigImport> all = new ArrayList<>(of(environment).imports);
+        all.removeIf(ConfigImport::isClosed);
         all.add(imported);
-        PropertySource<RefreshLink> link = new PropertySource<>(NAME, new RefreshLink(all)) {
-            @Override
-            public @Nullable Object getProperty(String property) {
-                return null;
-            }
-        };
-        // The refresh inserts new sources after the previous one that it knows, so both environments need the same
-        // order.
+        PropertySource<?> link = new EmptySource(NAME, new RefreshLink(all));
+        // The refresh inserts new sources after the previous one that it knows, so both environments need one order.
         MutablePropertySources sources = environment.getPropertySources();
         if (sources.contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
             sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, link);
         } else {
             sources.addLast(link);
         }
+        return link;
     }
 
-    private static List<ImportedSources> imports(ConfigurableEnvironment environment) {
-        PropertySource<?> source = environment.getPropertySources().get(NAME);
-        return source != null && source.getSource() instanceof RefreshLink link ? link.imports : List.of();
+    Stream<ConfigImport> closed() {
+        return imports.stream().filter(ConfigImport::isClosed);
     }
 
-    /**
-     * Fills the slots that belong to running imports with their current files.
-     *
-     * @param environment an environment, after Spring Boot has processed its imports
-     * @param application its application, if it is known
-     */
-    public static void addRunningImports(ConfigurableEnvironment environment, @Nullable SpringApplication application) {
-        List<ImportedSources> running = imports(environment);
-        PostProcessors processors =
-                running.isEmpty() || application == null ? null : new PostProcessors(application, environment, null);
-        running.forEach(imported -> imported.share(environment.getPropertySources()));
-        if (processors != null) {
-            processors.imported();
-        }
-    }
-
-    /** Returns the slots that belong to no running import, highest precedence first. */
-    static List<Slot> newSlots(ConfigurableEnvironment environment) {
-        List<ImportedSources> running = imports(environment);
-        return Slot.in(environment).stream()
-                .filter(slot -> running.stream().noneMatch(imported -> imported.has(slot)))
+    /** Returns the unprocessed sources of a slot, highest precedence first, or none if no running import has it. */
+    List<PropertySource<?>> sources(Slot slot) {
+        return imports.stream()
+                .filter(imported -> !imported.isClosed())
+                .flatMap(
+                        running -> running.sources.generation().sources().getOrDefault(slot.name(), List.of()).stream())
                 .toList();
     }
 }

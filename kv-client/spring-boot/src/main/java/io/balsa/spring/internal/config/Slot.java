@@ -1,20 +1,15 @@
 package io.balsa.spring.internal.config;
 
-import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
@@ -29,9 +24,6 @@ import org.springframework.util.StringUtils;
  */
 record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSpecific) {
     static final String SCHEME = "balsa:";
-
-    /** An unlisted property, by which a marker is recognized behind a wrapper. */
-    private static final String PROPERTY = "balsa:slot";
 
     /**
      * The latest slot for each marker name, which is all that a post-processor's copy retains. Each thread has its own,
@@ -53,15 +45,9 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
     /** Returns the slots of an environment, highest precedence first. */
     static List<Slot> in(ConfigurableEnvironment environment) {
         Map<String, Slot> marked = MARKED.getOrDefault(Thread.currentThread(), Map.of());
-        List<Slot> slots = new ArrayList<>();
-        for (PropertySource<?> source : environment.getPropertySources()) {
-            if (source.getName().startsWith(SCHEME) && source.getProperty(PROPERTY) instanceof Slot slot) {
-                slots.add(slot);
-            } else {
-                Optional.ofNullable(marked.get(source.getName())).ifPresent(slots::add);
-            }
-        }
-        return slots;
+        return environment.getPropertySources().stream()
+                .flatMap(source -> Stream.ofNullable(marked.get(source.getName())))
+                .toList();
     }
 
     /** Returns the name of the marker, which is the same for all spellings of a location. */
@@ -78,23 +64,16 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
         return names.equals(List.of(Location.DEFAULT_NAME)) ? "" : " " + names;
     }
 
-    /** Returns the marker. It has the type of a local file, which Spring Cloud requires to preserve its position. */
+    /**
+     * Returns the marker. It has the type of a local file, which Spring Cloud requires to preserve its position. It stands
+     * for the files in the {@link Run} of a post-processor that precedes their loading.
+     */
     PropertySource<?> marker() {
         // The location's origin would retain the application's class loader.
         ConfigDataLocation withoutOrigin = Objects.requireNonNull(ConfigDataLocation.of(location.toString()));
         MARKED.computeIfAbsent(Thread.currentThread(), thread -> new HashMap<>())
                 .put(name(), new Slot(withoutOrigin, names, isProfileSpecific));
-        return new OriginTrackedMapPropertySource(name(), new AbstractMap<String, Object>() {
-            @Override
-            public @Nullable Object get(@Nullable Object key) {
-                return PROPERTY.equals(key) ? Slot.this : null;
-            }
-
-            @Override
-            public Set<Map.Entry<String, Object>> entrySet() {
-                return Set.of();
-            }
-        });
+        return SourceView.source(name(), () -> SourceView.of(null));
     }
 
     /** Returns the locations of the group, highest precedence first. */

@@ -1,26 +1,32 @@
 package io.balsa.spring.internal.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.core.env.PropertySource;
 
-/** Gives Spring Boot the marker of a {@link Slot} in place of its files. */
+/** Gives Spring Boot the marker of a {@link Slot} in place of its files, or below them if they are already imported. */
 final class SlotLoader implements ConfigDataLoader<SlotLoader.Resource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Resource resource) {
+        List<PropertySource<?>> sources = new ArrayList<>(List.of(resource.slot.marker()));
+        resource.running.forEach(source -> sources.add(1, source)); // A later one has a higher precedence.
         return resource.slot.isProfileSpecific()
-                ? new ConfigData(List.of(resource.slot.marker()), ConfigData.Option.PROFILE_SPECIFIC)
-                : new ConfigData(List.of(resource.slot.marker()));
+                ? new ConfigData(sources, ConfigData.Option.PROFILE_SPECIFIC)
+                : new ConfigData(sources);
     }
 
     static final class Resource extends ConfigDataResource {
         private final Slot slot;
+        private final List<PropertySource<?>> running;
 
-        Resource(Slot slot) {
+        Resource(Slot slot, RefreshLink link) {
             this.slot = slot;
+            running = link.sources(slot);
         }
 
         @Override

@@ -37,6 +37,9 @@ final class SlotResolver implements ConfigDataLocationResolver<SlotLoader.Resour
     private List<SlotLoader.Resource> slot(ConfigDataLocation location, boolean isProfileSpecific) {
         String[] names =
                 initial.bind("spring.config.name", String[].class).orElse(new String[] {Location.DEFAULT_NAME});
-        return List.of(new SlotLoader.Resource(new Slot(location, List.of(names), isProfileSpecific)));
+        Slot slot = new Slot(location, List.of(names), isProfileSpecific);
+        RefreshLink link =
+                RefreshLink.from(initial.bind(RefreshLink.NAME, Object.class).orElse(null));
+        return List.of(new SlotLoader.Resource(slot, link));
     }
 }

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.origin.OriginTrackedValue;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
  * The map behind a property source whose content can be switched. The source has the type of a local file, which
- * Spring Cloud's bootstrap context and many post-processors test for.
+ * Spring Cloud's bootstrap context and many post-processors test for. It reports its use to {@link Reads}.
  */
 final class SourceView extends AbstractMap<String, Object> {
     /** An unlisted property, by which a view is recognized behind a wrapper. */
@@ -28,12 +28,7 @@ final class SourceView extends AbstractMap<String, Object> {
     private static final Pattern LIST_ELEMENT = Pattern.compile("\\[\\d+].*");
 
     /** Properties, and the source that defines each. */
-    interface Content {
-        Set<String> names();
-
-        @Nullable
-        PropertySource<?> owner(String name);
-    }
+    record Content(Set<String> names, Function<String, @Nullable PropertySource<?>> owner) {}
 
     private final Supplier<Content> content;
 
@@ -45,7 +40,7 @@ final class SourceView extends AbstractMap<String, Object> {
         return new OriginTrackedMapPropertySource(name, new SourceView(content));
     }
 
-    static boolean isUnwrapped(PropertySource<?> source) {
+    static boolean isUnwrapped(@Nullable PropertySource<?> source) {
         return source instanceof OriginTrackedMapPropertySource map && map.getSource() instanceof SourceView;
     }
 
@@ -54,24 +49,10 @@ final class SourceView extends AbstractMap<String, Object> {
         return source.getProperty(PROBE) != null;
     }
 
-    static List<String> names(@Nullable PropertySource<?> source) {
-        return source instanceof EnumerablePropertySource<?> listed ? List.of(listed.getPropertyNames()) : List.of();
-    }
-
     /** Returns the content of a source that does not change. */
     static Content of(@Nullable PropertySource<?> source) {
-        Set<String> names = Collections.unmodifiableSet(new LinkedHashSet<>(names(source)));
-        return new Content() {
-            @Override
-            public Set<String> names() {
-                return names;
-            }
-
-            @Override
-            public @Nullable PropertySource<?> owner(String name) {
-                return source != null && source.containsProperty(name) ? source : null;
-            }
-        };
+        Set<String> names = Collections.unmodifiableSet(new LinkedHashSet<>(Sources.names(source)));
+        return new Content(names, name -> source != null && source.containsProperty(name) ? source : null);
     }
 
     /** Combines sources as binding would: the first one with a list, or with any spelling of a name, defines it. */
@@ -79,28 +60,15 @@ final class SourceView extends AbstractMap<String, Object> {
         Map<String, PropertySource<?>> ownersByRoot = new LinkedHashMap<>();
         Map<String, PropertySource<?>> owners = new LinkedHashMap<>();
         for (PropertySource<?> source : sources) {
-            for (String name : names(source)) {
-                String root = LIST_ELEMENT
-                        .matcher(name)
-                        .replaceFirst("")
-                        .replace("-", "")
-                        .toLowerCase(Locale.ROOT);
+            for (String name : Sources.names(source)) {
+                String list = LIST_ELEMENT.matcher(name).replaceFirst("");
+                String root = list.replace("-", "").toLowerCase(Locale.ROOT);
                 if (ownersByRoot.computeIfAbsent(root, unused -> source).equals(source)) {
                     owners.put(name, source);
                 }
             }
         }
-        return new Content() {
-            @Override
-            public Set<String> names() {
-                return Collections.unmodifiableSet(owners.keySet());
-            }
-
-            @Override
-            public @Nullable PropertySource<?> owner(String name) {
-                return owners.get(name);
-            }
-        };
+        return new Content(Collections.unmodifiableSet(owners.keySet()), owners::get);
     }
 
     @Override
@@ -109,43 +77,42 @@ final class SourceView extends AbstractMap<String, Object> {
     }
 
     private static @Nullable Object value(Content content, String name) {
-        PropertySource<?> owner = content.owner(name);
+        Reads.requested(name);
+        PropertySource<?> owner = content.owner.apply(name);
         Object value = owner == null ? null : owner.getProperty(name);
         return value == null ? null : OriginTrackedValue.of(value, OriginLookup.getOrigin(owner, name));
     }
 
     @Override
     public boolean containsKey(@Nullable Object key) {
-        return content.get().owner(String.valueOf(key)) != null;
+        Reads.requested(String.valueOf(key));
+        return content.get().owner.apply(String.valueOf(key)) != null;
     }
 
     /** Reads no value: Spring Boot calls this for each new binder, also for the one that sets up jasypt's decryption. */
     @Override
     public int size() {
-        return keySet().size();
+        return content.get().names.size();
     }
 
     @Override
     public Set<String> keySet() {
-        return content.get().names();
+        Reads.listed();
+        return content.get().names;
     }
 
     @Override
     public Set<Map.Entry<String, Object>> entrySet() {
+        Reads.listed();
         Content now = content.get();
         Map<String, Object> values = new LinkedHashMap<>();
-        for (String name : now.names()) {
-            Object value = value(now, name);
-            if (value != null) {
-                values.put(name, value);
-            }
-        }
+        now.names.forEach(name -> values.computeIfAbsent(name, unused -> value(now, name)));
         return Collections.unmodifiableMap(values).entrySet();
     }
 
     /** Omits the values, which a debug log would otherwise show. */
     @Override
     public String toString() {
-        return keySet().toString();
+        return content.get().names.toString();
     }
 }

@@ -3,9 +3,10 @@ package io.balsa.spring.internal.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ final class ImportedSourcesTest {
 
     private final ConfigDataLocation location = ConfigDataLocation.of("balsa:p");
     private final List<Slot> slots = List.of(new Slot(location, NAMES, true), new Slot(location, NAMES, false));
-    private final ImportedSources imported = new ImportedSources(slots);
+    private final ImportedSources imported = new ImportedSources();
     private final List<String> observed = new ArrayList<>();
 
     private final MutablePropertySources sources = new MutablePropertySources() {
@@ -54,36 +55,27 @@ final class ImportedSourcesTest {
         observed.add(new PropertySourcesPropertyResolver(from).resolvePlaceholders("${host}:${port}${path:}"));
     }
 
-    private void install(Map<String, Object> profile, Map<String, Object> base) {
-        install(profile, base, null);
+    private ImportedSources.Plan install(Map<String, Object> profile, Map<String, Object> base) {
+        return install(profile, base, null);
     }
 
     /** @param decrypted what a post-processor puts before the files, if anything */
-    private void install(
+    private ImportedSources.Plan install(
             Map<String, Object> profile, Map<String, Object> base, @Nullable Map<String, Object> decrypted) {
-        ImportedSources.Generation next = imported.prepare(new Version(
-                1,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(
-                        List.of(new MapPropertySource("profile", profile)),
-                        List.of(new MapPropertySource("base", base)))));
-        List<String> order = new ArrayList<>();
-        Map<String, PropertySource<?>> results = new HashMap<>();
-        Map<String, @Nullable PropertySource<?>> derived = new HashMap<>();
-        derived.put("decrypted", null);
+        Map<Slot, List<PropertySource<?>>> documents = new LinkedHashMap<>();
+        documents.put(slots.get(0), List.of(new MapPropertySource("balsa:profile", profile)));
+        documents.put(slots.get(1), List.of(new MapPropertySource("balsa:base", base)));
+        ImportedSources.Generation next = imported.prepare(new Version(1, List.of(), List.of(), documents));
+        Map<String, PropertySource<?>> after = new LinkedHashMap<>();
         if (decrypted != null) {
-            order.add("decrypted");
-            results.put("decrypted", new MapPropertySource("decrypted", decrypted));
-            derived.putAll(results);
+            after.put("decrypted", new MapPropertySource("decrypted", decrypted));
         }
-        next.sources().forEach((marker, documents) -> {
-            documents.forEach(document -> order.add(document.getName()));
-            documents.forEach(document -> results.put(document.getName(), document));
-            order.add(marker);
+        next.sources().forEach((marker, ofSlot) -> {
+            ofSlot.forEach(document -> after.put(document.getName(), document));
+            after.put(marker, Objects.requireNonNull(sources.get(marker)));
         });
-        imported.install(new ImportedSources.Plan(next, order, results, derived, false), sources);
+        return imported.install(
+                new ImportedSources.Plan(next, Sources.byName(sources), after, false, Map.of()), sources);
     }
 
     @BeforeEach
@@ -108,6 +100,23 @@ final class ImportedSourcesTest {
         install(Map.of("host", "db4"), Map.of("port", 4));
 
         assertThat(observed.stream().distinct()).containsExactly("db1:5432/old", "db2:2", "db3:3", "db4:4");
+        assertThat(sources).hasSize(4);
+    }
+
+    @Test
+    void aRevertIsOneStepAlsoForCopiesOfEitherVersion() {
+        install(Map.of("host", "cipher"), Map.of("port", 2), Map.of("host", "db2"));
+        MutablePropertySources older = new MutablePropertySources(sources);
+        ImportedSources.Plan revert = install(Map.of("host", "db3"), Map.of("port", 3, "path", "/bad"));
+        MutablePropertySources newer = new MutablePropertySources(sources);
+        observed.clear();
+
+        ImportedSources.Plan again = imported.install(revert, sources);
+        List.of(older, newer).forEach(this::observe);
+        assertThat(observed).isSubsetOf("db3:3/bad", "db2:2").endsWith("db2:2", "db2:2", "db2:2");
+
+        imported.install(again, sources);
+        assertThat(observed).containsOnly("db3:3/bad", "db2:2").endsWith("db3:3/bad");
         assertThat(sources).hasSize(4);
     }
 

@@ -1,0 +1,104 @@
+package io.balsa.spring.internal.config;
+
+import io.balsa.spring.internal.config.PostProcessors.Processor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/** What a post-processor has read from an environment in one run, and what it has changed there. */
+final class Run {
+    final Processor processor;
+    final Reads reads = new Reads();
+    /** The sources that it has added, by name. */
+    final Map<String, PropertySource<?>> added;
+    /** The types of the wrappers or copies with which it has replaced imported sources. */
+    final Set<Class<?>> wrappers = new HashSet<>();
+    /** The names of the default properties that it has written. */
+    final Set<String> defaults;
+
+    @Nullable
+    RuntimeException failure;
+    /** Whether the regular run has been postponed, or has failed, while the files were missing. */
+    boolean isDue;
+
+    private final Map<String, PropertySource<?>> before;
+    private final Map<String, PropertySource<?>> replacements;
+    private final Map<String, Object> defaultsBefore;
+    private final Map<String, Object> defaultsAfter;
+
+    /** Performs the run, and keeps its failure instead of throwing it. */
+    Run(Processor processor, Consumer<ConfigurableEnvironment> action, ConfigurableEnvironment environment) {
+        this.processor = processor;
+        MutablePropertySources all = environment.getPropertySources();
+        before = Sources.byName(all);
+        defaultsBefore = Sources.values(all.get(Sources.DEFAULTS));
+        try {
+            reads.record(all, () -> action.accept(environment));
+        } catch (RuntimeException thrown) {
+            failure = thrown;
+        }
+        defaultsAfter = Sources.values(all.get(Sources.DEFAULTS));
+        defaults = Version.differences(defaultsBefore, defaultsAfter);
+        before.forEach((name, source) -> {
+            PropertySource<?> now = all.get(name);
+            if (name.startsWith(Slot.SCHEME) && !Sources.isSame(source, now) && !SourceView.isUnwrapped(now)) {
+                wrappers.add(Objects.requireNonNullElse(now, source).getClass());
+            }
+        });
+        replacements = Sources.byName(all);
+        replacements.values().removeIf(source -> Sources.isSame(source, before.get(source.getName())));
+        replacements.keySet().removeIf(name -> name.startsWith(Slot.SCHEME) || name.equals(Sources.DEFAULTS));
+        added = new HashMap<>(replacements);
+        added.keySet().removeAll(before.keySet());
+    }
+
+    /**
+     * Takes back the changes to all but the imported sources. A local file that Spring Cloud has reloaded since stays.
+     *
+     * @param order the names of the sources before any run was taken back
+     * @return the action that restores the changes
+     */
+    Runnable undo(MutablePropertySources all, List<String> order) {
+        List<PropertySource<?>> undone = new ArrayList<>();
+        Sources.byName(all).forEach((name, source) -> {
+            if (added.containsKey(name)) {
+                all.remove(name);
+                undone.add(source);
+            } else if (Sources.isSame(source, replacements.get(name))) {
+                all.replace(name, Objects.requireNonNull(before.get(name)));
+                undone.add(source);
+            }
+        });
+        setDefaults(defaultsBefore, all);
+        return () -> {
+            undone.forEach(source -> Sources.put(source, order, all));
+            setDefaults(defaultsAfter, all);
+        };
+    }
+
+    private void setDefaults(Map<String, Object> from, MutablePropertySources all) {
+        if (!defaults.isEmpty() && all.contains(Sources.DEFAULTS)) {
+            Map<String, Object> values = Sources.values(all.get(Sources.DEFAULTS));
+            defaults.forEach(name -> values.compute(name, (unused, old) -> from.get(name)));
+            all.replace(Sources.DEFAULTS, new MapPropertySource(Sources.DEFAULTS, values));
+        }
+    }
+
+    /** Returns the default properties that it has written, and those of the sources that it has added. */
+    Map<String, Object> values() {
+        Map<String, Object> values = new HashMap<>(defaultsAfter);
+        values.keySet().retainAll(defaults);
+        added.values().forEach(source -> values.putAll(Sources.values(source)));
+        return values;
+    }
+}

@@ -1,0 +1,244 @@
+package io.balsa.spring;
+
+import static io.balsa.spring.ConfigFiles.details;
+import static io.balsa.spring.Instance.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.junit.BalsaCluster;
+import io.balsa.junit.TestCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+
+/** How often an import runs an application's environment post-processors. */
+@BalsaCluster(nodes = 1)
+@Timeout(180)
+@Tag("each-version")
+class ConfigRepetitionIT {
+    private final TestCluster cluster;
+    private final ConfigFiles files;
+    private final AtomicInteger runs = new AtomicInteger();
+    private final AtomicReference<PropertySource<?>> newest = new AtomicReference<>();
+
+    ConfigRepetitionIT(TestCluster cluster) {
+        this.cluster = cluster;
+        files = new ConfigFiles(cluster);
+    }
+
+    @AfterEach
+    void resetPostProcessor() {
+        OwnPostProcessor.reset();
+    }
+
+    /** Makes the second post-processor count its runs, and add the property {@code derived}. */
+    private void derive(Function<ConfigurableEnvironment, Object> value) {
+        OwnPostProcessor.later = environment -> {
+            runs.incrementAndGet();
+            newest.set(new MapPropertySource("own", Map.of("derived", value.apply(environment))));
+            environment.getPropertySources().addFirst(newest.get());
+        };
+    }
+
+    private void push(String file) throws InterruptedException {
+        files.push("application.yml", file);
+        files.nextEvent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ConfigDataEnvironmentPostProcessor.ORDER + 1, Ordered.LOWEST_PRECEDENCE})
+    void onlyAPushThatChangesWhatItReadsRepeatsAPostProcessor(int order) throws Exception {
+        files.push("application.yml", "db: {first-host: db1, port: 1}");
+        derive(environment ->
+                Binder.get(environment).bind("db.first-host", String.class).orElse("none"));
+        OwnPostProcessor.action = OwnPostProcessor.later;
+        OwnPostProcessor.later = environment -> {};
+        OwnPostProcessor.order = order;
+        try (Instance instance = files.start()) {
+            push("db: {first-host: db1, port: 2, user: orders}");
+            assertThat(instance.resolve("${derived}")).isEqualTo("db1");
+            assertThat(runs).hasValue(1);
+
+            push("db: {port: 2}");
+            assertThat(instance.resolve("${derived}")).isEqualTo("none");
+            push("db: {firstHost: db2}");
+            assertThat(instance.resolve("${derived}")).isEqualTo("db2");
+            assertThat(runs).hasValue(3);
+            assertThat(instance.context.getEnvironment().getPropertySources().get("own"))
+                    .as("the source that a library would keep up to date")
+                    .isSameAs(newest.get());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aBoundMapFollowsNewKeys() throws Exception {
+        files.push("application.yml", "pools.a: 1");
+        derive(environment -> Binder.get(environment)
+                .bind("pools", Bindable.mapOf(String.class, String.class))
+                .get()
+                .size());
+        try (Instance instance = files.start()) {
+            push("pools: {a: 1, b: 2}");
+            push("pools: {a: 1, b: 2}\npoolside: 3");
+            assertThat(instance.resolve("${derived}")).isEqualTo("2");
+            assertThat(runs).hasValue(2);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
+    void aValueDerivedFromADecryptedOneFollowsOnlyThatOne(Encryption encryption) throws Exception {
+        files.push("application.yml", "host: db1\npassword: " + encryption.encrypt("first"));
+        encryption.enable();
+        derive(environment -> environment.getRequiredProperty("password"));
+        try (Instance instance = files.start()) {
+            push("host: db2\npassword: " + encryption.encrypt("first"));
+            assertThat(instance.resolve("${derived}")).isEqualTo("first");
+            assertThat(runs).hasValue(1);
+
+            push("host: db2\npassword: " + encryption.encrypt("second"));
+            assertThat(instance.resolve("${derived}")).isEqualTo("second");
+            assertThat(runs).hasValue(2);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aValueDerivedFromADerivedOneFollowsIt() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("first", Map.of("url", "jdbc:" + environment.getProperty("host"))));
+        derive(environment -> environment.getRequiredProperty("url"));
+        try (Instance instance = files.start()) {
+            push("host: db2");
+            assertThat(instance.resolve("${derived}")).isEqualTo("jdbc:db2");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPostProcessorThatSuppliesTheEndpointsRunsOnceWithoutWaitingForTheOldOnes() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            runs.incrementAndGet();
+            environment
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        };
+        try (TestCluster other = TestCluster.start(1)) {
+            other.client().put(files.key("application.yml"), "host: wrong");
+            for (boolean isRunning : List.of(true, false)) {
+                if (!isRunning) {
+                    other.kill("n1");
+                }
+                try (Instance instance = files.start("balsa.endpoints=" + other.url("n1"), "balsa.deadline=1h")) {
+                    assertThat(instance.resolve("${host}")).isEqualTo("db1");
+                    assertThat(runs.getAndSet(0)).isEqualTo(1);
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aReconnectionRunsNothingEvenAfterAFailure() throws Exception {
+        files.push("application.yml", "host: db1");
+        Encryption.OWN_WRAPPER.enable();
+        derive(environment -> environment.getRequiredProperty("host"));
+        try (Instance instance = files.start()) {
+            restartServer(instance);
+            push("host: db1\nport: 1");
+            assertThat(runs).hasValue(1);
+
+            files.push("application.yml", "user: orders");
+            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
+            assertThat(details(instance)).contains("balsa.config.run-once");
+            restartServer(instance);
+            assertThat(instance.resolve("${host} ${derived}")).isEqualTo("db1 db1");
+
+            push("host: db2");
+            assertThat(instance.resolve("${derived}")).isEqualTo("db2");
+            assertThat(runs).hasValue(3);
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    private void restartServer(Instance instance) {
+        String connected = problems(instance);
+        cluster.kill("n1");
+        eventually(() -> !problems(instance).equals(connected));
+        cluster.restart("n1");
+        eventually(() -> problems(instance).equals(connected));
+    }
+
+    private static String problems(Instance instance) {
+        return details(instance).replaceFirst("revision=\\d+", "");
+    }
+
+    @Test
+    @Tag("slow")
+    void aRevertRestoresTheDerivedValuesWithoutARun() throws Exception {
+        files.push("application.yml", "db: {host: db1, port: 1}");
+        derive(environment -> environment.getRequiredProperty("db.host"));
+        try (Instance instance = files.start(
+                List.of("election=" + files.prefix), ConfigRefreshIT.Beans.class, new ConfigRefreshIT.Probe())) {
+            files.push("application.yml", "db: {host: db2, port: none}");
+            eventually(() -> details(instance).contains("does not bind"));
+            assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db1 1");
+            assertThat(runs).hasValue(2);
+
+            push("db: {host: db2, port: 2}");
+            assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db2 2");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anApplicationKeepsItsOwnFactoryOfPostProcessors() throws Exception {
+        files.push("application.yml", "host: db1");
+        derive(environment -> "unwanted");
+        String stem = "org.springframework.boot.%s.EnvironmentPostProcessor"
+                .formatted(SpringBootVersion.getVersion().startsWith("3.") ? "env" : "support");
+        Class<?> factory = Class.forName(stem + "sFactory");
+        Class<?> listener = Class.forName(stem + "ApplicationListener");
+        Object onlyFiles = factory.getMethod("of", Class[].class)
+                .invoke(null, (Object) new Class<?>[] {ConfigDataEnvironmentPostProcessor.class});
+        SpringApplication application = new SpringApplication(ConfigPostProcessingIT.Refreshable.class);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        List<ApplicationListener<?>> listeners = new ArrayList<>(application.getListeners());
+        listeners.removeIf(listener::isInstance);
+        listeners.add(
+                (ApplicationListener<?>) listener.getMethod("with", factory).invoke(null, onlyFiles));
+        application.setListeners(listeners);
+        try (ConfigurableApplicationContext context = application.run(
+                "--spring.config.import=balsa:" + files.prefix,
+                "--balsa.endpoints=" + cluster.url("n1"),
+                "--balsa.deadline=1m")) {
+            assertThat(context.getEnvironment().getProperty("host")).isEqualTo("db1");
+            assertThat(runs).hasValue(0);
+        }
+    }
+}
