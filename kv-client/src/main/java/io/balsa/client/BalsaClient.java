@@ -1265,6 +1265,34 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
+     * Keeps a key present until the registration or this client is closed, with a TTL of 15 seconds. This method does not
+     * wait for the first write; see {@link Registration#isConfirmed}.
+     *
+     * @param key the key, which needs the permissions {@code read}, {@code write} and {@code watch}
+     * @param value the value, such as this process's address
+     * @return the registration; close it to remove the key
+     * @throws NotAppliedException if the client is closed
+     */
+    public Registration register(String key, String value) {
+        return register(key, value, DistributedLock.TTL);
+    }
+
+    /**
+     * Like {@link #register(String, String)}, with another TTL.
+     *
+     * @param key the key
+     * @param value the value
+     * @param ttl how long the key outlives a process that has died, from 1 second to 365 days
+     * @return the registration; close it to remove the key
+     * @throws IllegalArgumentException if the TTL is out of range
+     * @throws NotAppliedException if the client is closed
+     */
+    public Registration register(String key, String value, Duration ttl) {
+        return new Registration(
+                calls, Key.of(key), Utf8.encode(Objects.requireNonNull(value, "value is null"), "value"), ttl);
+    }
+
+    /**
      * Joins a leader election as a candidate.
      *
      * @param name the election name, which is also the name of the underlying lock

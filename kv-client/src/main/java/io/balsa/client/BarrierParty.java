@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * never reports a failure if the barrier opened while its key existed.
  */
 final class BarrierParty {
-    private static final Duration TTL = Duration.ofSeconds(15);
     private static final Duration OPEN_TTL = Duration.ofDays(1);
 
     /** A way to send a request and wait for its result. */
@@ -54,7 +53,7 @@ final class BarrierParty {
             return true;
         }
         parties.checkCount(parties.list(waiter));
-        try (RenewingLease lease = waiter.lease(TTL)) {
+        try (RenewingLease lease = waiter.lease(DistributedLock.TTL)) {
             try {
                 return joinAndWait(lease) || withdraw(lease, waiter::call);
             } catch (BalsaException failure) {

@@ -17,6 +17,7 @@ import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
@@ -26,7 +27,6 @@ import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,6 +36,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +64,8 @@ final class Calls implements AutoCloseable {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
-    /** The calls that wait for a lock, with the time at which each queue entry was requested. */
-    private final Map<Invocation<?>, Long> lockWaits = new ConcurrentHashMap<>();
-
+    private final AtomicInteger lockWaits = new AtomicInteger();
+    private final RetryPacer pacer;
     private final Invocation.Shared shared;
     private final LeaderMonitor leaderMonitor;
     private final Watches watches;
@@ -91,6 +92,7 @@ final class Calls implements AutoCloseable {
      * @param pin the only cluster that may serve the call, or null for any
      * @param onServed receives the cluster that has served the call, before the result is delivered
      * @param usesSession whether the call gets a write ID if the cluster offers write sessions
+     * @param job the background work that times the call's retries, or null to retry as fast as an application's call
      */
     record Call<T>(
             Operation<T> operation,
@@ -98,13 +100,14 @@ final class Calls implements AutoCloseable {
             List<Lease> leases,
             @Nullable Pin pin,
             Consumer<Cluster> onServed,
-            boolean usesSession) {
+            boolean usesSession,
+            RetryPacer.@Nullable Job job) {
         Call(Operation<T> operation, CallOptions options) {
-            this(operation, options, List.of(), null, cluster -> {}, false);
+            this(operation, options, List.of(), null, cluster -> {}, false, null);
         }
 
         Call<T> requiring(List<Lease> needed) {
-            return new Call<>(operation, options, needed, pin, onServed, usesSession);
+            return new Call<>(operation, options, needed, pin, onServed, usesSession, job);
         }
 
         /** Returns a copy that fails with {@code lease_not_found} once {@code cluster} is replaced. */
@@ -113,19 +116,28 @@ final class Calls implements AutoCloseable {
         }
 
         Call<T> usingSession(boolean uses) {
-            return new Call<>(operation, options, leases, pin, onServed, uses);
+            return new Call<>(operation, options, leases, pin, onServed, uses, job);
         }
 
         Call<T> pinned(Pin to) {
-            return new Call<>(operation, options, leases, to, onServed, usesSession);
+            return new Call<>(operation, options, leases, to, onServed, usesSession, job);
         }
 
         Call<T> reportingCluster(Consumer<Cluster> listener) {
-            return new Call<>(operation, options, leases, pin, listener, usesSession);
+            return new Call<>(operation, options, leases, pin, listener, usesSession, job);
         }
 
         Call<T> with(Operation<T> changed) {
-            return new Call<>(changed, options, leases, pin, onServed, usesSession);
+            return new Call<>(changed, options, leases, pin, onServed, usesSession, job);
+        }
+
+        Call<T> pacedBy(RetryPacer.Job work) {
+            return new Call<>(operation, options, leases, pin, onServed, usesSession, work);
+        }
+
+        /** Paces the call only if it starts during a backoff. Otherwise it fails over as fast as an application's call. */
+        Call<T> pacedInBackoff(RetryPacer.Job work) {
+            return work.isBackingOff() ? pacedBy(work) : this;
         }
     }
 
@@ -154,8 +166,9 @@ final class Calls implements AutoCloseable {
                 ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
+        this.pacer = new RetryPacer(clock);
         MemberDiscovery discovery =
-                new MemberDiscovery(endpoints, transport, rawTransport, clock, () -> !lockWaits.isEmpty());
+                new MemberDiscovery(endpoints, transport, rawTransport, pacer, clock, () -> lockWaits.get() > 0);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
             if (isSlow) {
@@ -164,13 +177,18 @@ final class Calls implements AutoCloseable {
             endpoints.recordTerm(endpoint, term);
             discovery.start();
         });
-        LeaderSearch leaderSearch = new LeaderSearch(endpoints, transport, rawTransport, clock);
+        LeaderSearch leaderSearch = new LeaderSearch(
+                endpoints,
+                transport,
+                rawTransport,
+                clock,
+                () -> !inFlight.stream().allMatch(Invocation::isPaced));
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
-        this.shared = new Invocation.Shared(leaderSearch, statusCheck, credentials, clock);
-        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, lockWaits, clock);
+        this.shared = new Invocation.Shared(leaderSearch, statusCheck, pacer, credentials, clock);
+        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(clock, threads);
-        this.watches = new Watches(endpoints, transport, credentials, clock, threads, supervisor);
+        this.watches = new Watches(endpoints, transport, credentials, pacer, clock, threads, supervisor);
         this.leases = new Leases(this, clock, threads, observers, supervisor);
         endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(new ClusterSurvey(endpoints, transport, clock, this::clusterReplaced)::met);
@@ -180,6 +198,7 @@ final class Calls implements AutoCloseable {
             protected void repair(long nowNanos) {
                 timer.restartIfDead();
                 leaderMonitor.resumeIfStalled();
+                pacer.resumeIfStalled();
                 discovery.refreshIfDue();
                 callbacks.dropObsolete();
             }
@@ -197,6 +216,20 @@ final class Calls implements AutoCloseable {
 
     Cluster cluster() {
         return endpoints.cluster();
+    }
+
+    RetryPacer pacer() {
+        return pacer;
+    }
+
+    /**
+     * Returns a test of whether a long poll that starts now should be sent again, because requests have since begun to
+     * take another route. The poll first gets enough time to connect and return, however often the route changes.
+     */
+    BooleanSupplier isRouteOutdated() {
+        long changes = endpoints.routeChanges();
+        long startNanos = clock.nanoTime();
+        return () -> endpoints.routeChanges() != changes && clock.nanoTime() - startNanos > pacer.newConnectionNanos();
     }
 
     Watches watches() {
@@ -221,16 +254,15 @@ final class Calls implements AutoCloseable {
     }
 
     /** Starts a background call that waits for a lock, on a dedicated connection. */
-    <T> CompletableFuture<T> startLongPoll(Call<T> call, long queuedAtNanos) {
+    <T> CompletableFuture<T> startLongPoll(Call<T> call) {
         Sender own = (endpoint, operation, cluster) -> new LongPoll(
                 () -> transport.stream(endpoint, operation.request().get().expecting(cluster)),
                 call.options().deadline(),
                 clock);
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        Invocation<T> invocation = invocation(call, endpoints, own, observed);
-        CompletableFuture<T> poll = begin(invocation, observed, null);
-        lockWaits.put(invocation, queuedAtNanos);
-        var unused = poll.whenComplete((result, failure) -> lockWaits.remove(invocation));
+        CompletableFuture<T> poll = begin(invocation(call, endpoints, own, observed), observed, null);
+        lockWaits.incrementAndGet();
+        var unused = poll.whenComplete((result, failure) -> lockWaits.decrementAndGet());
         return poll;
     }
 

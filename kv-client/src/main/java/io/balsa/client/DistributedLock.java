@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * behavior during pauses and network partitions.
  */
 public final class DistributedLock {
-    private static final Duration TTL = Duration.ofSeconds(15);
+    static final Duration TTL = Duration.ofSeconds(15);
 
     private final Calls calls;
     private final String name;
@@ -80,8 +80,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Acquires the lock, waiting if necessary. The wait continues during server outages. A caller that times out or is
-     * interrupted leaves the queue.
+     * Acquires the lock, waiting if necessary. The caller keeps its position in the queue during server outages. A caller
+     * that times out or is interrupted leaves the queue, as soon as the servers can be reached.
      *
      * @param wait the maximum time to wait
      * @return the held lock; close it to release the lock
@@ -104,14 +104,12 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
-        return new LockAcquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED)
-                .start();
+        return new LockAcquisition(this, calls, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED).start();
     }
 
     /** Acquires the lock for an election, without a timeout. */
     CompletableFuture<Held> lead(LockAcquisition.Progress progress) {
-        return new LockAcquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress)
-                .start();
+        return new LockAcquisition(this, calls, TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress).start();
     }
 
     /**
@@ -119,7 +117,8 @@ public final class DistributedLock {
      *
      * @return the held lock, or empty if the lock is already held
      * @throws NotAppliedException if the request fails
-     * @throws UnknownOutcomeException if the lock may have been granted; it then expires after its TTL
+     * @throws UnknownOutcomeException if the lock may have been granted; the client then releases it as soon as the
+     *     servers can be reached
      */
     public Optional<Held> tryAcquire() {
         return calls.leases().tryAcquire(this);
@@ -182,9 +181,10 @@ public final class DistributedLock {
         return StepDown.request(calls, this, fence, wait);
     }
 
-    /** Starts reading the holder on behalf of a blocking method. */
-    CompletableFuture<Optional<Holder>> requestHolder(CallOptions options) {
-        return emptyIfFree(calls.startBlocking(LockCalls.holder(name, options)));
+    /** Reads the holder on behalf of a blocking method. */
+    Optional<Holder> holder(Waiter waiter) {
+        return waiter.retry(
+                LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
     }
 
     private static CompletableFuture<Optional<Holder>> emptyIfFree(CompletableFuture<Holder> read) {

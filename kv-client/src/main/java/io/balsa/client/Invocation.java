@@ -13,10 +13,12 @@ import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.write.Verdict;
 import io.balsa.client.internal.write.Verdict.Step;
 import io.balsa.client.internal.write.WriteFate;
@@ -44,8 +46,8 @@ final class Invocation<T> {
     /** Prevents a tight redirect loop while two servers name each other as leader during a leader change. */
     private static final int REDIRECTS_IN_A_ROW_MAX = 3;
     /**
-     * The minimum timeout of a retryable attempt. Normally an attempt gets half of the call's remaining time, or a
-     * quarter for a lease renewal.
+     * The minimum timeout of a retryable attempt. Normally an attempt gets half of the call's remaining time. The
+     * {@link RetryPacer} decides that for a lease renewal.
      */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -69,7 +71,12 @@ final class Invocation<T> {
     }
 
     /** What all calls of a client share. */
-    record Shared(LeaderSearch leaderSearch, StatusCheck statusCheck, TokenSource credentials, Scheduler timer) {}
+    record Shared(
+            LeaderSearch leaderSearch,
+            StatusCheck statusCheck,
+            RetryPacer pacer,
+            TokenSource credentials,
+            Scheduler timer) {}
 
     /**
      * An attempt that waits for its response.
@@ -107,7 +114,7 @@ final class Invocation<T> {
     private final WriteFate fate;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> triedThisRound = new HashSet<>();
-    private final Backoff backoff;
+    private final Backoff backoff = new Backoff();
     /** Endpoints that this call no longer tries, because they are not Balsa servers or TLS failed. */
     private Set<Endpoint> wrongServers = Set.of();
 
@@ -141,7 +148,6 @@ final class Invocation<T> {
         this.endpoints = endpoints;
         this.sender = sender;
         this.shared = shared;
-        this.backoff = operation.isRenewal() ? Backoff.atMost(deadlineNanos / 8) : new Backoff();
         this.endNanos = shared.timer.nanoTime() + deadlineNanos;
     }
 
@@ -244,12 +250,13 @@ final class Invocation<T> {
         return phase != Phase.ENDED;
     }
 
-    /**
-     * The server that a call waits for.
-     *
-     * @param spareNanos how long the call can wait without harm, which is 0 unless it is a renewal
-     */
-    record Waiting(Endpoint on, long sinceNanos, long spareNanos) {}
+    /** Returns whether the {@link RetryPacer} times this call's retries. Such a call starts no leader search. */
+    boolean isPaced() {
+        return call.job() != null;
+    }
+
+    /** The server that a call waits for. */
+    record Waiting(Endpoint on, long sinceNanos) {}
 
     /**
      * Returns the server that this call is waiting for, or null if no attempt is in flight. Also returns null for calls
@@ -258,9 +265,8 @@ final class Invocation<T> {
      */
     synchronized @Nullable Waiting waiting(Endpoints among) {
         boolean mayFailOver = endpoints == among && !operation.isTransfer();
-        long spareNanos = operation.isRenewal() ? call.options().deadline().toNanos() / 8 : 0;
         return phase == Phase.AWAITING_RESPONSE && current != null && mayFailOver
-                ? new Waiting(current.endpoint(), current.sentAtNanos, spareNanos)
+                ? new Waiting(current.endpoint(), current.sentAtNanos)
                 : null;
     }
 
@@ -343,6 +349,11 @@ final class Invocation<T> {
         return !operation.reads() || call.options().consistency() == Consistency.LEASE;
     }
 
+    /** Returns false for stale reads, and for reads such as the status, whose success does not show that an outage is over. */
+    private boolean needsQuorum() {
+        return wantsLeader() || (operation.key() != null && call.options().consistency() != Consistency.STALE);
+    }
+
     /** Tries the next server, or starts a new round after a backoff if all have been tried. */
     private void attemptNext() {
         Endpoint chosen;
@@ -351,7 +362,7 @@ final class Invocation<T> {
         }
         if (chosen == null) {
             allServersFailed();
-        } else if (operation.reads() || !endpoints.isUncertain(chosen)) {
+        } else if (operation.reads() || isPaced() || !endpoints.isUncertain(chosen)) {
             attempt(chosen);
         } else {
             // Find the leader first. At an unresponsive server, the write's outcome would be unknown, and it might not
@@ -464,7 +475,9 @@ final class Invocation<T> {
         long left = endNanos - nowNanos;
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
-        long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), nanosMin);
+        long elapsed = call.options().deadline().toNanos() - left;
+        long share = operation.isRenewal() ? shared.pacer.timeoutNanos(attempt.endpoint(), elapsed, left) : left / 2;
+        long nanos = Math.max(share, nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
         } else {
@@ -481,9 +494,25 @@ final class Invocation<T> {
         redirectsInARow = 0;
         triedThisRound.clear();
         triedThisRound.addAll(wrongServers);
-        if (enter(Phase.BACKING_OFF)) {
-            cancelPhaseTimer = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
+        if (!enter(Phase.BACKING_OFF)) {
+            return;
         }
+        RetryPacer.Job job = call.job();
+        if (job == null) {
+            cancelPhaseTimer = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
+            return;
+        }
+        if (!retryAfter.isZero()) {
+            job.slowDown(retryAfter);
+        }
+        // A turn that came too close to the deadline would be wasted, so the call's owner then waits for it instead.
+        long spareNanos = overdue.isEmpty() ? call.options().deadline().toNanos() / 4 : 0;
+        Runnable cancelEnd = schedule(this::deadlinePassed, timeLeft().toNanos() - spareNanos);
+        Runnable cancelRetry = job.retry(TimeLimit.FOREVER, () -> guarded(this::attemptNext));
+        cancelPhaseTimer = () -> {
+            cancelEnd.run();
+            cancelRetry.run();
+        };
     }
 
     private void onTimeout(OpenAttempt late, long waitedNanos) {
@@ -609,6 +638,13 @@ final class Invocation<T> {
             verdict = fate.onResponse(attempt.sending, reply, outcome);
         }
         endpoints.responded(attempt.endpoint(), reply, wantsLeader());
+        if (operation.isRenewal()) {
+            shared.pacer.responded(attempt.endpoint(), shared.timer.nanoTime() - attempt.sentAtNanos);
+        }
+        if (needsQuorum()
+                && (verdict.step() == Step.SUCCEED || (verdict.step() == Step.FAIL && outcome.isOwnRejection()))) {
+            shared.pacer.succeeded();
+        }
         if (verdict.step() == Step.SUCCEED) {
             succeed(attempt, reply, isLate);
         } else if (!isLate || (verdict.step() == Step.FAIL && outcome.isOwnRejection())) {

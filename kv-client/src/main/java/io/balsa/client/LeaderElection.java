@@ -48,7 +48,7 @@ public final class LeaderElection implements AutoCloseable {
     private final Thread thread;
     private final Lifecycle lifecycle;
     private final Executor callbacks;
-    private final CampaignErrors errors;
+    private final RetryErrors errors;
     private final BackgroundLog log = new BackgroundLog();
     /** Confined to the election thread. */
     private boolean hasWarnedOfShortTerm;
@@ -69,15 +69,17 @@ public final class LeaderElection implements AutoCloseable {
         }
         this.lock = lock;
         this.callbacks = leases::runCallback;
-        this.errors =
-                new CampaignErrors(leases::nowNanos, text -> leases.runCallback(() -> log(Level.WARNING, text, null)));
+        this.errors = new RetryErrors(
+                leases::nowNanos,
+                text -> leases.runCallback(
+                        () -> log(Level.WARNING, "cannot join the election; retrying: " + text, null)));
         this.isHealthy = check == null;
         HealthMonitor monitor = check == null
                 ? null
                 : new HealthMonitor(
-                        check, leases.electionThreads("check", lock.name()), this::checkPassed, this::checkFailed);
+                        check, leases.namedThreads("check", lock.name()), this::checkPassed, this::checkFailed);
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        this.thread = leases.electionThreads("leader", lock.name()).newThread(() -> {
+        this.thread = leases.namedThreads("leader", lock.name()).newThread(() -> {
             try (monitor) {
                 runElectionLoop();
             } finally {
@@ -307,7 +309,7 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Returns the error that keeps this candidate out of the queue: an outage, a TLS failure or a {@link #rejection}.
      * The candidate keeps retrying, and logs a warning about every 30 seconds. A candidate that is already queued or
-     * leading may notice an outage only after two thirds of the TTL.
+     * leading may notice an outage only after two thirds of the TTL. A queued one keeps its position meanwhile.
      *
      * @return the latest error, or empty if there has been none since the servers last confirmed the candidacy
      */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Moves calls away from a paused or partitioned leader, whose connections stay open while the other servers elect a new
  * one. When a server stops responding, this class searches for the leader and, if another server leads, redirects the
  * waiting calls. Calls keep waiting for a server that is slow but still the leader. Thread-safe.
+ *
+ * <p>{@linkplain Invocation#isPaced Paced} calls move with the others, but start no search, which thousands of idle
+ * clients would start at the same time. A renewal times out instead, and its next attempt finds the new leader.
  */
 final class LeaderMonitor {
     /**
@@ -38,13 +41,10 @@ final class LeaderMonitor {
 
     private static final Duration CONFIRMED_PAUSE_MAX = Duration.ofSeconds(10);
 
-    /** During that pause, a new call of the application still starts a search after this many times as long. */
+    /** During that pause, a new call still starts a search after this many times as long. */
     private static final int CONFIRMED_SILENCE_TIMES = 2;
 
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
-
-    /** Without discovery there is no status poll, so a lock wait searches at least this often. */
-    private static final Duration UNPOLLED_SILENCE_MAX = Duration.ofSeconds(5);
 
     private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -54,7 +54,6 @@ final class LeaderMonitor {
     private final Endpoints endpoints;
     private final LeaderSearch search;
     private final Set<Invocation<?>> inFlight;
-    private final Map<Invocation<?>, Long> lockWaits;
     private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
     private volatile long armedAtNanos;
@@ -63,14 +62,8 @@ final class LeaderMonitor {
 
     private volatile @Nullable SlowLeader slowLeader;
 
-    /** Creates a monitor that observes {@code inFlight} and {@code lockWaits}, which the caller keeps up to date. */
-    LeaderMonitor(
-            Endpoints endpoints,
-            LeaderSearch search,
-            Set<Invocation<?>> inFlight,
-            Map<Invocation<?>, Long> lockWaits,
-            Scheduler timer) {
-        this.lockWaits = lockWaits;
+    /** Creates a monitor that observes {@code inFlight}, which the caller keeps up to date. */
+    LeaderMonitor(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> inFlight, Scheduler timer) {
         this.endpoints = endpoints;
         this.search = search;
         this.inFlight = inFlight;
@@ -78,7 +71,7 @@ final class LeaderMonitor {
         this.armedAtNanos = timer.nanoTime();
     }
 
-    /** Starts the periodic check, which runs until no call is in flight. */
+    /** Starts the periodic check, which runs until only paced calls are in flight. */
     void callStarted() {
         if (endpoints.hasSeveral() && !armed.get() && armed.compareAndSet(false, true)) {
             armedAtNanos = timer.nanoTime();
@@ -97,14 +90,14 @@ final class LeaderMonitor {
 
     private void check() {
         armed.set(false);
-        if (inFlight.isEmpty()) {
+        if (inFlight.stream().allMatch(Invocation::isPaced)) {
             return;
         }
         Map<Endpoint, Long> waitingSince = new HashMap<>();
         long now = timer.nanoTime();
         for (Invocation<?> call : inFlight) {
-            Invocation.Waiting waiting = call.waiting(endpoints);
-            if (waiting != null && !isSilenceHarmless(call, waiting, now)) {
+            Invocation.Waiting waiting = call.isPaced() ? null : call.waiting(endpoints);
+            if (waiting != null && !isKnownSlowness(waiting, now)) {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
@@ -117,32 +110,16 @@ final class LeaderMonitor {
         callStarted();
     }
 
-    /**
-     * Returns whether a background call gives no reason yet for a search, which thousands of idle clients would otherwise
-     * start at the same time. A renewal has time to spare, and the searches for a lock wait become rarer as it ages. A hung
-     * leader is then noticed by the next renewal, or by the newer term in the status poll.
-     */
-    private boolean isSilenceHarmless(Invocation<?> call, Invocation.Waiting waiting, long nowNanos) {
-        long silentNanos = endpoints.nanosSinceResponse(waiting.on(), nowNanos);
-        Long queuedAtNanos = lockWaits.get(call);
-        boolean isHarmless = queuedAtNanos == null
-                ? Math.min(silentNanos, nowNanos - waiting.sinceNanos()) < waiting.spareNanos()
-                : silentNanos < (nowNanos - queuedAtNanos) / 2
-                        && (endpoints.learns() || silentNanos < UNPOLLED_SILENCE_MAX.toNanos());
-        return (isHarmless || isKnownSlowness(call, waiting, nowNanos)) && !endpoints.isBehind(waiting.on());
-    }
-
     /** Returns whether a recent search explains the wait. A leader that has stalled once may be about to hang. */
-    private boolean isKnownSlowness(Invocation<?> call, Invocation.Waiting waiting, long nowNanos) {
+    private boolean isKnownSlowness(Invocation.Waiting waiting, long nowNanos) {
         SlowLeader slow = slowLeader;
-        if (slow == null || !slow.server.equals(waiting.on())) {
+        if (slow == null || !slow.server.equals(waiting.on()) || endpoints.isBehind(waiting.on())) {
             return false;
         }
         long pauseNanos = Math.min(CONFIRMED_PAUSE_TIMES * slow.tookNanos, CONFIRMED_PAUSE_MAX.toNanos());
-        boolean isBackground = waiting.spareNanos() > 0 || lockWaits.containsKey(call);
         boolean isNewSilence = waiting.sinceNanos() - slow.confirmedAtNanos >= 0
                 && nowNanos - waiting.sinceNanos() > CONFIRMED_SILENCE_TIMES * slow.tookNanos;
-        return nowNanos - slow.confirmedAtNanos < pauseNanos && (isBackground || !isNewSilence);
+        return nowNanos - slow.confirmedAtNanos < pauseNanos && !isNewSilence;
     }
 
     private static long earlier(long one, long other) {

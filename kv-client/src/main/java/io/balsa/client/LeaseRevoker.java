@@ -1,15 +1,14 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Revokes closed leases in the background. Thread-safe. */
@@ -18,10 +17,6 @@ final class LeaseRevoker {
     private final Scheduler timer;
     private final Lifecycle lifecycle;
     private final Map<String, CompletableFuture<?>> byLock = new ConcurrentHashMap<>();
-
-    // Guarded by this. Of the revocations that have failed for their TTL, only the probe is retried.
-    private final List<Revocation> parked = new ArrayList<>();
-    private @Nullable Revocation probe;
 
     LeaseRevoker(Calls calls, Scheduler timer, Lifecycle lifecycle) {
         this.calls = calls;
@@ -36,11 +31,37 @@ final class LeaseRevoker {
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
      */
     void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock, @Nullable ReleaseReason reason) {
-        CompletableFuture<?> first = new Revocation(lease, grantor, ttl, reason).send();
+        CallOptions options =
+                reason == null ? calls.options() : calls.options(CallOption.idempotencyKey(reason.toIdempotencyKey()));
+        CompletableFuture<?> first = new Cleanup<>(
+                        LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
+                            boolean isDeniedByProxy = reason != null
+                                    && failure != null
+                                    && RecipeFailures.code(failure).startsWith("http_");
+                            if (isDeniedByProxy) {
+                                release(lease, grantor, ttl, null, null); // The proxy may object to the text.
+                            }
+                            return isDeniedByProxy;
+                        })
+                .send();
         if (lock != null) {
             CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
             var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
         }
+    }
+
+    /**
+     * Removes the queue entry that a lock request with an unknown outcome may have created. Only a repetition of that
+     * request reveals the entry, and its idempotency key keeps a delayed copy from creating another.
+     */
+    void undo(Calls.Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
+        new Cleanup<>(request.onlyIn(cluster), ttl, (entry, failure) -> {
+                    if (entry != null) {
+                        release(entry.lease().id(), cluster, ttl, entry.name(), ReleaseReason.UNUSED);
+                    }
+                    return false;
+                })
+                .sendLater();
     }
 
     /** Revokes a lease unless it has keys. */
@@ -54,26 +75,6 @@ final class LeaseRevoker {
                 }));
     }
 
-    /** Returns whether the revocation is the one that probes. Otherwise it is parked. */
-    private synchronized boolean probeOrPark(Revocation overdue) {
-        if (probe != null && probe != overdue) {
-            parked.add(overdue);
-            return false;
-        }
-        probe = overdue;
-        return true;
-    }
-
-    /** Returns the parked revocations, which may succeed now that one has ended. */
-    private synchronized List<Revocation> unpark(Revocation ended) {
-        if (probe == ended) {
-            probe = null;
-        }
-        List<Revocation> all = List.copyOf(parked);
-        parked.clear();
-        return all;
-    }
-
     /**
      * Returns a future that completes when this client's in-flight releases of the lock have finished. An attempt to
      * acquire the lock without queuing awaits this future first. Otherwise it could fail because the servers still see
@@ -84,49 +85,38 @@ final class LeaseRevoker {
         return all == null ? CompletableFuture.completedFuture(true) : all.handle((result, failure) -> true);
     }
 
-    /** The revocation of one lease, which has at most one call in flight. */
-    private final class Revocation {
-        private final long lease;
-        private final Cluster grantor;
-        /** Also ends the retries after responses that may or may not mean an outage, such as a proxy's. */
+    /** A call that is repeated until a server responds. A closing client waits for it. */
+    private final class Cleanup<T> {
+        private final Calls.Call<T> call;
+        /** Ends the retries after responses that may or may not mean an outage, such as a proxy's. */
         private final TimeLimit ttl;
+        /** Receives the result of each call, and returns true if that needs no retry even after a transient failure. */
+        private final BiPredicate<@Nullable T, @Nullable Throwable> isHandled;
 
-        private final Backoff backoff = new Backoff();
-        private volatile @Nullable ReleaseReason reason;
+        private final RetryPacer.Job job = calls.pacer().new Job();
+        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
-        Revocation(long lease, Cluster grantor, Duration ttl, @Nullable ReleaseReason reason) {
-            this.lease = lease;
-            this.grantor = grantor;
+        Cleanup(Calls.Call<T> call, Duration ttl, BiPredicate<@Nullable T, @Nullable Throwable> isHandled) {
+            this.call = call;
             this.ttl = new TimeLimit(ttl, timer::nanoTime);
-            this.reason = reason;
+            this.isHandled = isHandled;
+            lifecycle.track(done);
         }
 
         CompletableFuture<?> send() {
-            ReleaseReason why = reason;
-            CallOptions options =
-                    why == null ? calls.options() : calls.options(CallOption.idempotencyKey(why.toIdempotencyKey()));
-            CompletableFuture<?> call = calls.startInternal(
-                            LeaseCalls.revoke(lease, options).onlyIn(grantor))
-                    .whenComplete((keys, failure) -> ended(failure));
-            lifecycle.track(call);
-            return call;
+            return calls.startInternal(call.pacedInBackoff(job)).whenComplete((result, failure) -> {
+                if (!isHandled.test(result, failure) && failure != null && isRetryable(failure)) {
+                    sendLater();
+                } else {
+                    done.complete(true);
+                }
+            });
         }
 
-        private void resend() {
-            var unused = send();
-        }
-
-        private void ended(@Nullable Throwable failure) {
-            if (failure != null
-                    && reason != null
-                    && RecipeFailures.code(failure).startsWith("http_")) {
-                reason = null; // The proxy may object to the text.
-                resend();
-            } else if (failure == null || !isRetryable(failure)) {
-                unpark(this).forEach(Revocation::resend);
-            } else if (!ttl.isExpired() || probeOrPark(this)) {
-                timer.arm(Duration.ofNanos(backoff.nextNanos(Duration.ZERO)), this::resend);
-            }
+        void sendLater() {
+            job.retry(TimeLimit.FOREVER, () -> {
+                var unused = send();
+            });
         }
 
         private boolean isRetryable(Throwable failure) {

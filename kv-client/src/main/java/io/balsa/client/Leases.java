@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
@@ -25,7 +26,7 @@ final class Leases implements AutoCloseable {
     private final Calls calls;
     private final Scheduler timer;
     private final Executor threads;
-    private final DaemonThreads electionThreads = new DaemonThreads("balsa");
+    private final DaemonThreads namedThreads = new DaemonThreads("balsa");
     private final Observers observers;
     private final Supervisor supervisor;
     private final Lifecycle lifecycle;
@@ -49,12 +50,16 @@ final class Leases implements AutoCloseable {
         return lifecycle;
     }
 
+    RetryPacer.Job newJob() {
+        return calls.pacer().new Job();
+    }
+
     LeaseRevoker releases() {
         return releases;
     }
 
-    DaemonThreads electionThreads(String role, String election) {
-        return electionThreads.named(role + "-" + OneLine.of(election));
+    DaemonThreads namedThreads(String role, String election) {
+        return namedThreads.named(role + "-" + OneLine.of(election));
     }
 
     Supervisor supervisor() {
@@ -67,7 +72,7 @@ final class Leases implements AutoCloseable {
     }
 
     Lease grant(Duration ttl, CallOptions options) {
-        return calls.await("lease", () -> grantRenewing(ttl, options));
+        return calls.await("lease", () -> grantRenewing(LeaseCalls.grant(ttl, options)));
     }
 
     CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
@@ -76,9 +81,8 @@ final class Leases implements AutoCloseable {
     }
 
     /** Requests a lease on behalf of a blocking method. */
-    CompletableFuture<RenewingLease> grantRenewing(Duration ttl, CallOptions options) {
-        return request(LeaseCalls.grant(ttl, options), this::asLease, Lease::close)
-                .start(calls::startBlocking);
+    CompletableFuture<RenewingLease> grantRenewing(Calls.Call<LeaseCalls.Granted> grant) {
+        return request(grant, this::asLease, Lease::close).start(calls::startBlocking);
     }
 
     /** Starts renewing an existing lease. */
@@ -112,11 +116,21 @@ final class Leases implements AutoCloseable {
         Calls.Call<LockCalls.LockResponse> call = lockRequest(lock, false, newIdempotentOptions());
         Function<RenewingLease, Held> hold =
                 lease -> new HeldLock(name, observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
+        Cluster cluster = calls.cluster();
+        Function<Calls.Call<LockCalls.LockResponse>, CompletableFuture<LockCalls.LockResponse>> send = request -> {
+            CompletableFuture<LockCalls.LockResponse> response = calls.startBlocking(request);
+            var unused = response.whenComplete((acquired, failure) -> {
+                if (failure instanceof UnknownOutcomeException) {
+                    releases.undo(call, cluster, lock.ttl());
+                }
+            });
+            return response;
+        };
         try {
             return Optional.of(calls.<Held>await(
                     operation,
                     () -> new LeaseRequest<>(this, call, LockCalls.LockResponse::lease, hold, Lease::close)
-                            .start(calls::startBlocking)));
+                            .start(send)));
         } catch (NotAppliedException refused) {
             if (refused.code().equals("lock_held")) {
                 return Optional.empty();
@@ -141,25 +155,20 @@ final class Leases implements AutoCloseable {
         return calls.options(CallOption.exactlyOnce());
     }
 
-    <T> CompletableFuture<T> start(Calls.Call<T> call) {
-        return calls.startInternal(call);
-    }
-
-    <T> CompletableFuture<T> startLongPoll(Calls.Call<T> call, long queuedAtNanos) {
-        return calls.startLongPoll(call, queuedAtNanos);
-    }
-
     /**
      * Starts renewing a lease. If this method throws, the lease is not renewed.
      *
      * @param requestedAtNanos when the first request for the lease was sent
      */
     RenewingLease startRenewing(LeaseCalls.Granted granted, Cluster grantor, long requestedAtNanos) {
-        RenewingLease lease = new RenewingLease(granted, grantor, requestedAtNanos, this);
+        return startRenewing(new RenewingLease(granted, grantor, requestedAtNanos, this));
+    }
+
+    RenewingLease startRenewing(RenewingLease lease) {
         try {
             supervisor.add(lease);
             renewing.add(lease);
-            lease.scheduleRenewal(0);
+            lease.scheduleRenewal(false);
         } catch (RuntimeException | Error failure) {
             lease.stopRenewing();
             throw failure;
@@ -223,10 +232,11 @@ final class Leases implements AutoCloseable {
         }
     }
 
-    CompletableFuture<LeaseCalls.Granted> renew(long lease, Cluster grantor, Duration deadline) {
+    CompletableFuture<LeaseCalls.Granted> renew(long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
         CompletableFuture<LeaseCalls.Granted> renewal =
                 calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline)))
-                        .onlyIn(grantor));
+                        .onlyIn(grantor)
+                        .pacedBy(job));
         latestRenewal = renewal;
         return renewal;
     }
@@ -252,6 +262,7 @@ final class Leases implements AutoCloseable {
                 lease.close();
             }
         }
+        calls.pacer().succeeded(); // Gives the pending revocations a last attempt.
         if (!calls.isIoThread(Thread.currentThread())) {
             lifecycle.awaitCleanup();
         }

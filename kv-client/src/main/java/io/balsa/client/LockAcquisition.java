@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * that entry is at the head of the queue. One call is in flight at a time, and each starts the next. A timeout or
  * cancellation revokes the lease, which removes the entry. After an internal error, {@link #recover} continues with the
  * same entry.
+ *
+ * <p>The entry is {@linkplain RenewingLease#makeResumable resumable} until it holds the lock, so it keeps its position
+ * through an outage. A long poll cannot tell a hung server from a busy lock, so it follows the entry's renewals.
  */
 final class LockAcquisition {
     /** The longest wait of one long poll. A longer wait is split into several polls. */
@@ -34,6 +38,7 @@ final class LockAcquisition {
     }
 
     private final DistributedLock lock;
+    private final Calls calls;
     private final Leases leases;
     private final TimeLimit limit;
     private final LeaseLoss.Kind kind;
@@ -48,7 +53,9 @@ final class LockAcquisition {
 
     private final StepChain steps;
 
-    private final Backoff backoff = RecipeFailures.backoff();
+    private final RetryPacer.Job job;
+    /** Removes the entry that a request with an unknown outcome may have created, or is null if there is none. */
+    private final AtomicReference<@Nullable Runnable> undoRequest = new AtomicReference<>();
 
     // No lock is needed: the asynchronous steps that use these fields run one after another.
     /** Holds the idempotency key, which retries reuse so that they cannot create a second queue entry. */
@@ -60,12 +67,15 @@ final class LockAcquisition {
 
     private volatile @Nullable RenewingLease queueEntry;
     private volatile @Nullable CompletableFuture<Holder> poll;
+    private volatile BooleanSupplier isPollOutdated = () -> false;
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
-    LockAcquisition(DistributedLock lock, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
+    LockAcquisition(DistributedLock lock, Calls calls, Duration wait, LeaseLoss.Kind kind, Progress progress) {
         this.lock = lock;
-        this.leases = leases;
+        this.calls = calls;
+        this.leases = calls.leases();
+        this.job = leases.newJob();
         this.limit = leases.limit(wait);
         this.kind = kind;
         this.progress = progress;
@@ -81,6 +91,7 @@ final class LockAcquisition {
             if (failure != null) {
                 leaveQueue(); // Cancelled, or out of time.
                 cancelPoll();
+                job.reset();
                 steps.end();
             }
         });
@@ -114,10 +125,10 @@ final class LockAcquisition {
     }
 
     private void resume(RenewingLease entry) {
-        if (entry.isAlive()) {
-            waitInQueue(entry);
-        } else {
+        if (entry.hasEnded()) {
             replaceEntry();
+        } else {
+            waitInQueue(entry);
         }
     }
 
@@ -136,8 +147,11 @@ final class LockAcquisition {
 
     private void leaveQueue() {
         RenewingLease left = queueEntry;
+        Runnable undo = undoRequest.getAndSet(null);
         if (left != null) {
             left.close();
+        } else if (undo != null) {
+            undo.run();
         }
     }
 
@@ -155,12 +169,19 @@ final class LockAcquisition {
         // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
+        Calls.Call<LockCalls.LockResponse> request =
+                leases.lockRequest(lock, true, options.with(CallOption.deadline(deadline)));
+        Cluster target = calls.cluster();
         CompletableFuture<LockCalls.LockResponse> response =
-                leases.start(leases.lockRequest(lock, true, options.with(CallOption.deadline(deadline)))
-                        .reportingCluster(cluster -> grantor = cluster));
+                calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
+            if (failure instanceof UnknownOutcomeException) {
+                undoRequest.set(() -> leases.releases().undo(request, target, lock.ttl()));
+            }
             if (failure == null) {
                 onEntryCreated(lockResponse);
+            } else if (isFinished()) {
+                leaveQueue();
             } else if (kind == LeaseLoss.Kind.LOCK
                     && lastError.isEmpty()
                     && RecipeFailures.isMisconfiguration(failure)) {
@@ -172,19 +193,28 @@ final class LockAcquisition {
     }
 
     private void onEntryCreated(LockCalls.LockResponse lockResponse) {
-        RenewingLease entry = leases.startRenewing(
-                        lockResponse.lease(), Objects.requireNonNull(grantor), requestedAtNanos)
-                .forLock(lock.name());
-        queueEntry = entry;
+        RenewingLease entry =
+                new RenewingLease(lockResponse.lease(), Objects.requireNonNull(grantor), requestedAtNanos, leases);
+        queueEntry = leases.startRenewing(entry.forLock(lock.name()).makeResumable(this::renewalEnded));
+        job.reset();
         progress.queued();
         if (isFinished()) {
             leaveQueue(); // The acquisition ended before this queue entry arrived, so remove it here.
-        } else if (!entry.isAlive()) {
-            replaceEntry();
-        } else if (lockResponse.holds()) {
+        } else if (lockResponse.holds() && entry.beginActing()) {
             hold(entry);
         } else {
-            waitInQueue(entry);
+            resume(entry);
+        }
+    }
+
+    private void renewalEnded(@Nullable Throwable failure) {
+        if (failure == null) {
+            progress.queued();
+            if (isPollOutdated.getAsBoolean()) {
+                cancelPoll(); // Its server may hang, or be out of reach.
+            }
+        } else if (failure instanceof BalsaException error) {
+            progress.retrying(error);
         }
     }
 
@@ -212,12 +242,13 @@ final class LockAcquisition {
         }
         Calls.Call<Holder> call = LockCalls.await(lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), options)
                 .onlyIn(entry.grantor());
-        CompletableFuture<Holder> next = leases.startLongPoll(call, requestedAtNanos);
+        isPollOutdated = calls.isRouteOutdated();
+        CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
         poll = next;
         // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll
         // would otherwise keep retrying until its own, much later deadline.
         Runnable disarm = leases.schedule(left.plus(options.deadline()), () -> next.cancel(false));
-        if (isFinished() || !entry.isAlive()) {
+        if (isFinished() || entry.hasEnded()) {
             next.cancel(false);
         }
         var unused = next.whenComplete(steps.after(next, call.options().deadline(), (holder, failure) -> {
@@ -230,14 +261,20 @@ final class LockAcquisition {
         if (isFinished()) {
             return;
         }
-        if (!entry.isAlive()) {
+        if (entry.hasEnded()) {
             retry("its queue entry was lost: " + entry, this::replaceEntry);
-        } else if (failure == null) {
+        } else if (failure == null && entry.beginActing()) {
             progress.queued();
             hold(entry);
+        } else if (failure == null) {
+            retry("its queue entry is not renewed yet" + entry.lastFailure(), () -> await(entry));
+        } else if (failure instanceof CancellationException && limit.isExpired()) {
+            failWithTimeout("deadline", "no server responded" + entry.lastFailure());
         } else if (failure instanceof CancellationException) {
-            retry("no server responded", () -> await(entry));
+            job.reset();
+            await(entry);
         } else if (RecipeFailures.code(failure).equals("lock_held")) {
+            job.reset();
             progress.queued();
             lastError = String.valueOf(failure.getMessage());
             await(entry);
@@ -264,8 +301,7 @@ final class LockAcquisition {
         if (limit.isExpired()) {
             failWithTimeout("deadline", lastError);
         } else {
-            Duration pause = TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO)));
-            leases.schedule(pause, steps.next(pause, again));
+            job.retry(limit.left(), steps.next(limit.left(), again));
         }
     }
 

@@ -52,7 +52,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
     }
 
     Optional<Holder> head(Waiter waiter) {
-        return waiter.retry(() -> lock.requestHolder(waiter.linearizable()));
+        return lock.holder(waiter);
     }
 
     /**

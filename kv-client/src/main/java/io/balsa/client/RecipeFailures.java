@@ -1,8 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
-import java.time.Duration;
 import java.util.Set;
 
 /** Classifies request failures for locks, semaphores and barriers, to decide whether a wait continues. */
@@ -12,7 +10,6 @@ final class RecipeFailures {
     private static final Set<String> ENTRY_LOST =
             Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten");
     private static final Set<String> AFTER_CLOSE = Set.of("closed", "lease_lost", "fence_lost");
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     private RecipeFailures() {}
 
@@ -46,9 +43,5 @@ final class RecipeFailures {
 
     static String code(Throwable failure) {
         return failure instanceof BalsaException known ? known.code() : "";
-    }
-
-    static Backoff backoff() {
-        return new Backoff(PAUSE_MAX.toNanos());
     }
 }

@@ -8,6 +8,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** A holder's account of why it releases its lock. It travels in the idempotency key, which every server accepts. */
 record ReleaseReason(Tenure.Cause cause, String text) {
+    static final ReleaseReason UNUSED = new ReleaseReason(Tenure.Cause.RESIGNED, "it never used the lock");
+
     private static final int KEY_BYTES_MAX = 128;
     private static final String ELLIPSIS = "...";
 

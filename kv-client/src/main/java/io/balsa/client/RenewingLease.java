@@ -2,10 +2,11 @@ package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.Tenure;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The servers count the TTL from when the leader logged the renewal, and the client from when it sent it, which is
  * earlier. The client therefore considers the lease lost before the servers expire it, even if the clock rates differ
  * by 10%.
+ *
+ * <p>That loss is final, because it makes the lease's user stop acting. A waiter or a registration does not act, so its
+ * lease is {@linkplain #makeResumable resumable}: it is merely not alive until a renewal succeeds again.
  */
 final class RenewingLease extends Supervisor.Task implements Lease {
     /**
@@ -34,7 +38,8 @@ final class RenewingLease extends Supervisor.Task implements Lease {
      */
     private static final long CALL_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
-    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+    /** The longest time between a waiter's renewals, which also show whether its wait is at a server that responds. */
+    private static final long WAITER_PERIOD_NANOS_MAX = Duration.ofMillis(3_750).toNanos();
 
     /** A preallocated loss reason, usable when the heap is full. {@link #reason} adds the details later. */
     private static final String NOT_RENEWED = "the lease was not renewed";
@@ -56,6 +61,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private volatile long aliveNanos;
 
     private final Leases leases;
+    private final RetryPacer.Job job;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final CompletableFuture<Boolean> stepDownRequest = new CompletableFuture<>();
     private volatile Consumer<String> beforeLost = why -> {};
@@ -68,7 +74,9 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     /** When the last successful renewal was sent. */
     private long renewedAtNanos;
 
-    private Backoff backoff;
+    /** Is told the result of each renewal while the lease is resumable, and is null otherwise. */
+    private @Nullable RenewalListener resumer;
+
     private String lastFailure = "";
     private Runnable disarm = () -> {};
     /** The reason why the lease is lost or closed, or null while it is alive. */
@@ -91,6 +99,12 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     /** Whether the servers have reported that the lease no longer exists. */
     private boolean isGone;
 
+    /** Follows the renewals of a resumable lease. */
+    interface RenewalListener {
+        /** Reports a renewal if {@code failure} is null, and otherwise why the lease is not alive. Must not block. */
+        void renewalEnded(@Nullable Throwable failure);
+    }
+
     /** Creates a lease whose TTL counts from {@code grantedAtNanos}, the time at which it was requested. */
     RenewingLease(LeaseCalls.Granted granted, Cluster grantor, long grantedAtNanos, Leases leases) {
         this.grantor = grantor;
@@ -100,7 +114,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         this.renewedAtNanos = grantedAtNanos;
         this.renewAtNanos = grantedAtNanos + quarterNanos;
         this.repairAtNanos = grantedAtNanos;
-        this.backoff = newBackoff();
+        this.job = leases.newJob();
     }
 
     private void setTtl(Duration ttl) {
@@ -115,12 +129,20 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         }
     }
 
-    private Backoff newBackoff() {
-        return new Backoff(Math.min(PAUSE_NANOS_MAX, quarterNanos / 2));
+    /** Keeps renewing this lease after its time has run out, for as long as the servers have it. */
+    synchronized RenewingLease makeResumable(RenewalListener listener) {
+        resumer = listener;
+        return this;
     }
 
-    synchronized void scheduleRenewal(long earlyNanos) {
-        renewIn(quarterNanos - earlyNanos - (leases.nowNanos() - renewedAtNanos));
+    /** Returns whether the lease is lost or closed. Until then, a resumable lease can become alive again. */
+    synchronized boolean hasEnded() {
+        return !isAlive() && endReason != null;
+    }
+
+    synchronized void scheduleRenewal(boolean isEarly) {
+        long period = resumer != null && lock != null ? Math.min(quarterNanos, WAITER_PERIOD_NANOS_MAX) : quarterNanos;
+        renewIn(period - (isEarly ? period / 8 : 0) - (leases.nowNanos() - renewedAtNanos));
     }
 
     /** Lets the lease expire without reporting a loss. It can still be closed. Takes effect even with a full heap. */
@@ -165,7 +187,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         if (isLossOverdue) {
             interruptWorker();
         }
-        if (endReason == null && nowNanos - renewedAtNanos >= aliveNanos) {
+        if (endReason == null && resumer == null && nowNanos - renewedAtNanos >= aliveNanos) {
             markLost(NOT_RENEWED);
         }
         isLossOverdue = isLost;
@@ -205,20 +227,30 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         wasHeld = true;
     }
 
+    /** Makes any later loss final, so that the lease's user may act. Returns false, and does nothing, unless it is alive. */
+    synchronized boolean beginActing() {
+        boolean isAlive = isAlive();
+        resumer = isAlive ? null : resumer;
+        return isAlive;
+    }
+
     boolean isOfLockOrPermit() {
         return lock != null && !isLeadership;
     }
 
     /**
-     * Marks the due renewal as started. Returns false if none is due, for example because the timer and the supervisor
-     * both triggered the same renewal and one of them has already started it.
+     * Marks the due renewal as started, and returns its deadline. Returns 0 if none is due, for example because the
+     * timer and the supervisor both triggered the same renewal and one of them has already started it.
      */
-    private synchronized boolean beginRenewal(long nowNanos, long deadlineNanos) {
-        if (nowNanos - renewAtNanos < 0) {
-            return false;
+    private synchronized long beginRenewal(long nowNanos) {
+        if (hasEnded() || nowNanos - renewAtNanos < 0) {
+            return 0;
         }
+        // A holder must retry before its loss, and other leases before the servers expire them after an outage.
+        job.pauseAtMost(resumer == null ? quarterNanos / 4 : quarterNanos);
+        long deadlineNanos = Math.min(CALL_NANOS_MAX, leftNanos() > 0 ? leftNanos() : 2 * quarterNanos);
         renewAtNanos = nowNanos + deadlineNanos;
-        return true;
+        return deadlineNanos;
     }
 
     private synchronized void renewIn(long nanos) {
@@ -231,14 +263,13 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private void renew() {
         try {
-            long left = remaining().toNanos();
             long sentAtNanos = leases.nowNanos();
-            long deadlineNanos = Math.min(left, CALL_NANOS_MAX);
-            if (left > 0 && beginRenewal(sentAtNanos, deadlineNanos)) {
+            long deadlineNanos = beginRenewal(sentAtNanos);
+            if (deadlineNanos > 0) {
                 // Leases that began together would overlap forever, so the next renewal of the later one comes early.
-                long earlyNanos = leases.wouldRenewalsOverlap() ? quarterNanos / 8 : 0;
-                var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos))
-                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, earlyNanos, granted, failure));
+                boolean isEarly = leases.wouldRenewalsOverlap();
+                var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, isEarly, granted, failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
@@ -246,16 +277,28 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     }
 
     private void renewalEnded(
-            long sentAtNanos, long earlyNanos, LeaseCalls.Granted granted, @Nullable Throwable failure) {
+            long sentAtNanos, boolean isEarly, LeaseCalls.Granted granted, @Nullable Throwable failure) {
         try {
             if (failure == null) {
                 raiseTtl(granted.ttl());
-                renewed(sentAtNanos, earlyNanos);
+                renewed(sentAtNanos, isEarly);
+                tellResumer(null);
             } else {
                 failed(failure);
+                leases.schedule(remaining(), () -> tellResumer(failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
+        }
+    }
+
+    private void tellResumer(@Nullable Throwable failure) {
+        RenewalListener listener;
+        synchronized (this) {
+            listener = hasEnded() || isAlive() != (failure == null) ? null : resumer;
+        }
+        if (listener != null) {
+            listener.renewalEnded(failure);
         }
     }
 
@@ -264,13 +307,13 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         leases.supervisor().report(internal);
     }
 
-    private synchronized void renewed(long sentAtNanos, long earlyNanos) {
+    private synchronized void renewed(long sentAtNanos, boolean isEarly) {
         // Ignore a renewal that succeeds too late, because the loss may already have been reported.
-        if (isAlive()) {
+        if (!hasEnded()) {
             renewedAtNanos = sentAtNanos;
-            backoff = newBackoff();
+            job.reset();
             lastFailure = "";
-            scheduleRenewal(earlyNanos);
+            scheduleRenewal(isEarly);
         }
     }
 
@@ -292,7 +335,10 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         }
         if (RecipeFailures.code(failure).equals("stepping_down")) {
             stepDownRequest.complete(true);
-            renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
+            synchronized (this) {
+                resumer = null;
+                renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
+            }
             return;
         }
         synchronized (this) {
@@ -302,8 +348,12 @@ final class RenewingLease extends Supervisor.Task implements Lease {
                 // A timeout before any attempt does not replace a more informative error.
                 lastFailure = "; last error: " + why;
             }
-            // Retry no later than the expiry, so that the loss is reported on time.
-            renewIn(Math.min(backoff.nextNanos(Duration.ZERO), leftNanos()));
+            if (!hasEnded()) {
+                // Retry no later than the expiry, so that the loss is reported on time.
+                Duration waitMax = resumer == null ? remaining() : TimeLimit.FOREVER;
+                renewAtNanos = leases.nowNanos() + waitMax.toNanos();
+                disarm = job.retry(waitMax, () -> renewIn(0));
+            }
         }
     }
 
@@ -375,6 +425,11 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         return endReason == null ? "" : endReason;
     }
 
+    /** Returns a suffix for messages with the reason why renewals fail, or an empty string if they do not. */
+    synchronized String lastFailure() {
+        return lastFailure;
+    }
+
     /** Completes on the I/O thread once the servers refuse renewals. The lease stays alive for its remaining time. */
     CompletableFuture<Boolean> stepDownRequest() {
         return stepDownRequest;
@@ -393,9 +448,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             return releaseReason;
         }
         if (!wasHeld) {
-            return isLost || wasOverdue || isLeadership
-                    ? new ReleaseReason(Tenure.Cause.RESIGNED, "it never used the lock")
-                    : null;
+            return isLost || wasOverdue || isLeadership ? ReleaseReason.UNUSED : null;
         }
         if (stepDownRequest.isDone()) {
             return wasOverdue || reason().equals(Tenure.ASKED)
@@ -443,7 +496,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private synchronized long remainingNanos() {
         loseIfClusterReplaced();
         long left = leftNanos();
-        if (left <= 0) {
+        if (left <= 0 && resumer == null) {
             lose(NOT_RENEWED);
         }
         return Math.max(0, left);

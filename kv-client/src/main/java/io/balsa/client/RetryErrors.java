@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers why a candidate cannot join its election, and warns periodically while that lasts. Thread-safe. */
-final class CampaignErrors implements LockAcquisition.Progress {
+/** Remembers why a candidate or a registration is failing, and warns periodically while that lasts. Thread-safe. */
+final class RetryErrors implements LockAcquisition.Progress {
     static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
     private final LongSupplier nanos;
@@ -19,7 +19,7 @@ final class CampaignErrors implements LockAcquisition.Progress {
     private long warnedAtNanos;
 
     /** Creates an instance without errors. {@code warn} must not block. */
-    CampaignErrors(LongSupplier nanos, Consumer<String> warn) {
+    RetryErrors(LongSupplier nanos, Consumer<String> warn) {
         this.nanos = nanos;
         this.warn = warn;
     }
@@ -41,7 +41,7 @@ final class CampaignErrors implements LockAcquisition.Progress {
         last = error;
         if (isNew || now - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
             warnedAtNanos = now;
-            warn.accept("cannot join the election; retrying: " + error.getMessage());
+            warn.accept(String.valueOf(error.getMessage()));
         }
     }
 

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * that has expired: see {@link Permit#key}.
  */
 public final class Semaphore {
-    private static final Duration TTL = Duration.ofSeconds(15);
 
     private final Calls calls;
     private final String name;
@@ -26,7 +25,7 @@ public final class Semaphore {
     private final PermitQueue queue;
 
     Semaphore(Calls calls, String name, int permits) {
-        this(calls, name, permits, TTL);
+        this(calls, name, permits, DistributedLock.TTL);
     }
 
     private Semaphore(Calls calls, String name, int permits, Duration ttl) {

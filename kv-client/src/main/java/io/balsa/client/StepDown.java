@@ -28,7 +28,7 @@ final class StepDown {
 
     private static Optional<Holder> awaitSuccessor(Waiter waiter, DistributedLock lock, long fence) {
         while (true) {
-            Optional<Holder> holder = waiter.retry(() -> lock.requestHolder(waiter.linearizable()));
+            Optional<Holder> holder = lock.holder(waiter);
             if (holder.isEmpty() || holder.get().fence() != fence) {
                 return holder;
             }

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +10,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class Waiter implements AutoCloseable {
     private final Lifecycle lifecycle;
     private final String name;
     private final TimeLimit limit;
+    private final Consumer<BalsaException> onRetry;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private final Semaphore wakeUps = new Semaphore(0);
     private final AtomicBoolean hasChanged = new AtomicBoolean();
@@ -34,6 +36,12 @@ final class Waiter implements AutoCloseable {
     private long requests;
 
     Waiter(Calls calls, String name, Duration wait) {
+        this(calls, name, wait, failure -> {});
+    }
+
+    /** Creates a waiter that tells {@code onRetry} of each failed call that it retries. */
+    Waiter(Calls calls, String name, Duration wait, Consumer<BalsaException> onRetry) {
+        this.onRetry = onRetry;
         this.calls = calls;
         this.lifecycle = calls.leases().lifecycle();
         this.name = name;
@@ -54,7 +62,7 @@ final class Waiter implements AutoCloseable {
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
     <T> T call(Calls.Call<T> call) {
-        return retry(() -> calls.startBlocking(call.usingSession(false)));
+        return retry(call.usingSession(false), calls::startBlocking);
     }
 
     /** Grants a lease, which the caller must close. */
@@ -72,7 +80,7 @@ final class Waiter implements AutoCloseable {
     private RenewingLease grant(Duration ttl) {
         while (true) {
             try {
-                return retry(() -> calls.leases().grantRenewing(ttl, calls.options()));
+                return retry(LeaseCalls.grant(ttl, calls.options()), calls.leases()::grantRenewing);
             } catch (UnknownOutcomeException unknown) {
                 // Whether or not the old cluster granted a lease, the new one has none.
                 if (!unknown.code().equals(Cluster.REPLACED)) {
@@ -83,13 +91,13 @@ final class Waiter implements AutoCloseable {
         }
     }
 
-    <T> T retry(Supplier<CompletableFuture<T>> request) {
-        Backoff backoff = RecipeFailures.backoff();
+    <R, T> T retry(Calls.Call<R> call, Function<Calls.Call<R>, CompletableFuture<T>> start) {
+        RetryPacer.Job job = calls.leases().newJob();
         while (true) {
             lifecycle.check(name);
             requests++;
             try {
-                return get(request.get());
+                return get(start.apply(call.pacedInBackoff(job)));
             } catch (BalsaException failure) {
                 if (!RecipeFailures.isTransient(failure)
                         || (requests == 1 && RecipeFailures.isMisconfiguration(failure))) {
@@ -99,8 +107,12 @@ final class Waiter implements AutoCloseable {
                     String message = name + ": timed out after " + limit + ": " + failure.getMessage();
                     throw new NotAppliedException("deadline", message, failure.attempts(), failure);
                 }
+                onRetry.accept(failure);
             }
-            await(() -> false, TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO))));
+            CompletableFuture<Boolean> turn = new CompletableFuture<>();
+            Runnable cancel = job.retry(limit.left(), () -> turn.complete(true));
+            var unused = turn.whenComplete((due, cancelled) -> cancel.run());
+            get(turn);
         }
     }
 
@@ -114,6 +126,11 @@ final class Waiter implements AutoCloseable {
             throw aborted;
         }
         return Calls.join(future);
+    }
+
+    /** Makes {@link #await} test its condition again. */
+    void wake() {
+        wakeUps.release();
     }
 
     /** Makes {@link #await} test its condition again when the future completes. */

@@ -11,9 +11,10 @@ import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.WatchEvent;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
+import io.balsa.client.internal.support.TimeLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,8 +42,6 @@ final class WatchSession implements Watch {
     /** The silence after which a server counts as hung: three of its heartbeats. Releases up to 0.5.0 send none. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(4_500);
 
-    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-
     /** Limits how often a watch leaves a slow server, which may turn out to be the only reachable one. */
     private static final long MOVE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
@@ -68,6 +67,7 @@ final class WatchSession implements Watch {
     private final Watches watches;
     private final Runnable ended;
     private final StepChain steps;
+    private final RetryPacer.Job job;
     /**
      * Unblocks the caller of {@code watch()}: with true if a server has started the watch, or false if the caller stops
      * waiting first. It completes before any listener call, because the listener may wait for that caller.
@@ -83,7 +83,6 @@ final class WatchSession implements Watch {
     /** The servers with which TLS has failed since the last event. */
     private final Set<Endpoint> tlsFailed = new HashSet<>();
 
-    private Backoff backoff = new Backoff(PAUSE_NANOS_MAX);
     private String lastFailure = "";
     private long nextMoveNanos;
     /** Whether any server has sent an event in the current round of connection attempts. */
@@ -118,11 +117,16 @@ final class WatchSession implements Watch {
         this.nextMoveNanos = watches.timer.nanoTime();
         this.ended = ended;
         this.started = started;
+        this.job = watches.pacer.new Job();
         this.steps = new StepChain(watches.supervisor, this::recover);
     }
 
     void start() {
-        steps.start(() -> watches.run(steps.next(Duration.ZERO, this::connect)));
+        steps.start(this::connectInBackground);
+    }
+
+    private void connectInBackground() {
+        watches.run(steps.next(Duration.ZERO, this::connect));
     }
 
     private void recover() {
@@ -182,8 +186,7 @@ final class WatchSession implements Watch {
                 listener.disconnected(lastFailure);
             }
             hasReceivedEventThisRound = false;
-            Duration pause = Duration.ofNanos(backoff.nextNanos(Duration.ZERO));
-            watches.schedule(pause, steps.next(pause, this::connect));
+            job.retry(TimeLimit.FOREVER, steps.next(TimeLimit.FOREVER, this::connectInBackground));
             return;
         }
         tried.add(chosen);
@@ -269,12 +272,13 @@ final class WatchSession implements Watch {
             hasStartingPoint = true;
 
             started.complete(true);
-            if (!started.getNow(true)) {
+            if (!started.getNow(true) && !what.isInitial()) {
                 cursor.startedLate();
             }
         }
         if (!hasReceivedEvent && event.type() != WatchEvent.Type.NO_LEADER) {
             cluster.markServed();
+            watches.pacer.succeeded();
         }
         cursor.accept(event);
         lastEventAtNanos = watches.timer.nanoTime();
@@ -360,7 +364,7 @@ final class WatchSession implements Watch {
             if (currentEndpoint != null) {
                 tried.add(currentEndpoint);
             }
-            backoff = new Backoff(PAUSE_NANOS_MAX);
+            job.reset();
         }
         connect();
     }
@@ -372,6 +376,7 @@ final class WatchSession implements Watch {
         if (open != null) {
             open.close();
         }
+        job.reset();
         watches.unregister(this);
         ended.run();
         started.complete(false);

@@ -4,6 +4,7 @@ import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
@@ -28,6 +29,7 @@ final class Watches implements AutoCloseable {
     final Endpoints endpoints;
     final HttpTransport transport;
     final TokenSource credentials;
+    final RetryPacer pacer;
     /** Runs the listeners. An idle watch occupies no thread. */
     final ExecutorService threads;
 
@@ -43,12 +45,14 @@ final class Watches implements AutoCloseable {
             Endpoints endpoints,
             HttpTransport transport,
             TokenSource credentials,
+            RetryPacer pacer,
             Scheduler timer,
             ExecutorService threads,
             Supervisor supervisor) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.credentials = credentials;
+        this.pacer = pacer;
         this.timer = timer;
         this.threads = threads;
         this.supervisor = supervisor;

@@ -17,7 +17,7 @@
  *   <dt>Watches and caches
  *   <dd>{@link Watched}, {@link Watch}, {@link WatchListener}, {@link Changes}, {@link Change}, {@link CachedPrefix}
  *   <dt>Leases
- *   <dd>{@link Lease}, {@link LeaseInfo}, {@link LeasePage}
+ *   <dd>{@link Lease}, {@link LeaseInfo}, {@link LeasePage}, {@link Registration}
  *   <dt>Transactions
  *   <dd>{@link Txn}, {@link TxnCondition}, {@link TxnOperation}, {@link TxnResult}, {@link TxnList}
  *   <dt>Objects as values

@@ -5,6 +5,7 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.Scheduler;
 
@@ -14,8 +15,9 @@ public final class ClientInternals {
 
     static Invocation.Shared shared(Endpoints endpoints, HttpTransport transport, Scheduler clock) {
         return new Invocation.Shared(
-                new LeaderSearch(endpoints, transport, transport, clock),
+                new LeaderSearch(endpoints, transport, transport, clock, () -> true),
                 new StatusCheck(endpoints, transport, clock, Runnable::run),
+                new RetryPacer(clock),
                 TokenSource.NONE,
                 clock);
     }

@@ -322,35 +322,6 @@ final class LeaderMonitorTest {
         assertThat(held.get().fence()).isEqualTo(holder + 1);
     }
 
-    @Test
-    void aLongLockWaitLeavesAHungLeaderWithinSecondsWithoutDiscovery() throws Exception {
-        ManualClock clock = new ManualClock();
-        client = clock.client(first.url(), second.url()).discovery(false).build();
-        opened.add(0, client);
-        FakeLocks locks = new FakeLocks();
-        locks.enqueue();
-        FakeServer.Script withoutRenewals = request -> {
-            if (request.target().equals("/v1/status")) {
-                return status("leader");
-            }
-            Response response = locks.respond(request);
-            return new Response(
-                    response.status(), response.headers(), response.body().replace("3000", "300000"));
-        };
-        first.script(withoutRenewals);
-        var unused = client.lock("job").ttl(Duration.ofMinutes(5)).acquireAsync(Duration.ofMinutes(10));
-        Await.until(() -> count(first, 0, "place=") > 0);
-        clock.advance(Duration.ofSeconds(15)); // Starts a search, which confirms the leader.
-        Duration probeTimeout = Duration.ofSeconds(1);
-        Await.until(() -> !clock.delays().contains(probeTimeout));
-        client.status(first.url()); // Returns after the I/O thread has handled the probe's response.
-
-        stop();
-        second.script(withoutRenewals);
-        clock.advance(Duration.ofSeconds(6));
-        Await.until(() -> count(second, 0, "place=") > 0);
-    }
-
     private static long count(FakeServer server, int skipped, String text) {
         return server.requests().stream()
                 .skip(skipped)

@@ -26,7 +26,13 @@ final class LeaderSearchRateTest {
     }
 
     private void renew(Duration deadline) {
-        var unused = client.calls.leases().renew(1, client.calls.cluster(), deadline);
+        var unused = client.calls
+                .leases()
+                .renew(
+                        1,
+                        client.calls.cluster(),
+                        deadline,
+                        client.calls.leases().newJob());
         client.next("/v1/leases/1/keepalive");
     }
 
@@ -38,12 +44,25 @@ final class LeaderSearchRateTest {
     }
 
     @Test
-    void aRenewalWaitsForAnEighthOfItsDeadline() {
+    void aSilentRenewalStartsNoSearchAndMovesToAnotherServer() {
         renew(Duration.ofSeconds(4));
-        client.advanceMillis(480);
+
+        client.advanceMillis(740);
         assertThat(client.rest()).isEmpty();
-        client.advanceMillis(60);
-        assertThat(client.rest()).hasSize(2);
+
+        client.advanceMillis(20);
+        assertThat(client.next("/v1/leases/1/keepalive").endpoint).isNotEqualTo(leader);
+        assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void aSearchEndsWithItsLastCall() {
+        var unused = client.put("k", CallOption.deadline(Duration.ofSeconds(2)));
+        client.advanceMillis(4_000);
+        assertThat(client.rest()).anyMatch(sent -> sent.target.equals("/v1/status"));
+
+        client.advanceMillis(60_000);
+        assertThat(client.rest()).isEmpty();
     }
 
     @Test
@@ -81,10 +100,11 @@ final class LeaderSearchRateTest {
     }
 
     @Test
-    void aRenewalAfterAStallSearchesOnlyOnceAnotherServerHasALaterTerm() {
+    void aWriteAfterAStallSearchesAsSoonAsAnotherServerHasALaterTerm() {
         stallOnce();
-        renew(Duration.ofSeconds(5));
-        client.advanceMillis(900);
+        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        client.next("/v1/kv/k");
+        client.advanceMillis(300);
         assertThat(client.rest()).isEmpty();
         client.endpoints.recordTerm(Endpoint.parse(ScriptedCalls.SECOND), 3);
         client.advanceMillis(50);

@@ -87,10 +87,13 @@ final class LeaseTest {
                 client.rest().forEach(request -> request.respond(Response.drop()));
                 client.advanceMillis(1_000);
             }
-            client.advanceMillis(1_000);
-            List<ScriptedCalls.Sent> sent = new ArrayList<>(client.rest());
-            assertThat(sent.stream().map(LeaseTest::reportedCause).distinct()).hasSize(1);
-            sent.get(sent.size() - 1).respond(NOT_FOUND);
+            client.rest().forEach(request -> request.respond(Response.drop()));
+            ScriptedCalls.Sent probe = client.awaitNext("/v1/leases/");
+            List<ScriptedCalls.Sent> sent = new ArrayList<>(List.of(probe));
+            assertThat(client.rest()).isEmpty();
+
+            probe.respond(NOT_FOUND);
+            client.advanceMillis(10);
             List<ScriptedCalls.Sent> others = client.rest();
             assertThat(others).hasSize(2);
             others.forEach(request -> request.respond(NOT_FOUND));

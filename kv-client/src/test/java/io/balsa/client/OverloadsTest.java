@@ -116,7 +116,17 @@ final class OverloadsTest {
     @Test
     void everyBlockingCallHasAnAsyncVariant() {
         Set<String> others = Set.of(
-                "at", "list", "backup", "typed", "counter", "lock", "readWriteLock", "semaphore", "barrier", "elect");
+                "at",
+                "list",
+                "backup",
+                "typed",
+                "counter",
+                "lock",
+                "readWriteLock",
+                "semaphore",
+                "barrier",
+                "elect",
+                "register");
         List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && method.getParameterCount() > 0)

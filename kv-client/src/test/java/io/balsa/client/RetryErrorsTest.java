@@ -10,7 +10,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** A candidate that cannot join its election reports the cause. */
-final class CampaignErrorsTest {
+final class RetryErrorsTest {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
 
     @Test
@@ -38,10 +38,10 @@ final class CampaignErrorsTest {
     void warningIsRepeatedPeriodicallyAndForANewCause() {
         ManualClock clock = new ManualClock();
         List<String> warnings = new ArrayList<>();
-        CampaignErrors errors = new CampaignErrors(clock::nanoTime, warnings::add);
+        RetryErrors errors = new RetryErrors(clock::nanoTime, warnings::add);
         errors.retrying(new NotAppliedException("deadline", "first"));
         errors.retrying(new NotAppliedException("deadline", "suppressed"));
-        clock.advance(CampaignErrors.WARNING_INTERVAL);
+        clock.advance(RetryErrors.WARNING_INTERVAL);
         errors.retrying(new NotAppliedException("deadline", "later"));
         errors.rejected(new NotAppliedException("forbidden", "different"));
         assertThat(warnings).map(text -> text.replaceFirst(".*: ", "")).containsExactly("first", "later", "different");

@@ -9,6 +9,7 @@ import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimerThread;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -80,6 +81,14 @@ final class ScriptedCalls implements AutoCloseable {
         Sent sent = Objects.requireNonNull(unseen.poll(), "no request was sent");
         assertThat(sent.target).startsWith(target);
         return sent;
+    }
+
+    /** Advances the clock until a request is sent, for at most a minute, and returns it like {@link #next}. */
+    Sent awaitNext(String target) {
+        for (int step = 0; step < 6_000 && unseen.isEmpty(); step++) {
+            advanceMillis(10);
+        }
+        return next(target);
     }
 
     /** Returns all requests that the test has not seen. */
@@ -178,7 +187,19 @@ final class ScriptedCalls implements AutoCloseable {
 
         @Override
         public Stream stream(Endpoint endpoint, Request request) {
-            throw new AssertionError("no call opens a stream");
+            Sent sent = new Sent(endpoint, request);
+            sent.start();
+            return new Stream() {
+                @Override
+                public CompletableFuture<Part> read(Duration timeout, Scheduler unused) {
+                    return sent.reply.thenApply(reply -> new Part(reply.status(), "", reply.body(), true));
+                }
+
+                @Override
+                public void close() {
+                    sent.abort();
+                }
+            };
         }
 
         @Override

@@ -40,6 +40,7 @@ public final class Endpoints {
     private final LongSupplier nanoTime;
     private final Map<Endpoint, Long> respondedAtNanos = new ConcurrentHashMap<>();
     private final AtomicLong newestRevision = new AtomicLong();
+    private final AtomicLong routeChanges = new AtomicLong();
     private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
     /** The time of the last failure of each endpoint that has not responded since. */
     private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
@@ -130,6 +131,7 @@ public final class Endpoints {
     public synchronized void setLeader(Endpoint endpoint) {
         if (!endpoint.equals(leader) && mayUse(endpoint)) {
             leader = endpoint;
+            routeChanges.incrementAndGet();
             recentLeaders.add(endpoint);
             add(endpoint);
         }
@@ -268,7 +270,9 @@ public final class Endpoints {
         if (term < 0 || term == termAt(endpoint)) {
             return;
         }
-        terms.put(endpoint, term);
+        if (terms.put(endpoint, term) != null) {
+            routeChanges.incrementAndGet();
+        }
         if (!endpoint.equals(leader)) {
             recentLeaders.remove(endpoint);
         }
@@ -303,6 +307,7 @@ public final class Endpoints {
 
     /** Stops treating an endpoint that failed a request as the leader or the preferred server. */
     public synchronized void failed(Endpoint endpoint) {
+        routeChanges.incrementAndGet();
         if (endpoint.equals(leader)) {
             leader = null;
         }
@@ -321,6 +326,11 @@ public final class Endpoints {
             }
         }
         return false;
+    }
+
+    /** Returns a number that grows when a server fails a request, the leader changes, or a new term is reported. */
+    public long routeChanges() {
+        return routeChanges.get();
     }
 
     public @Nullable Endpoint leader() {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public final class LeaderSearch {
     private final HttpTransport transport;
     private final HttpTransport anonymous;
     private final Scheduler timer;
+    private final BooleanSupplier isNeeded;
     private final SlowQueries slowQueries;
 
     /**
@@ -71,8 +73,19 @@ public final class LeaderSearch {
      */
     public record Found(@Nullable Endpoint server, boolean leads, boolean forwards, boolean isTransfer, long term) {}
 
-    /** Creates a search. {@code anonymous} is {@code transport} without the token, or the same if there is none. */
-    public LeaderSearch(Endpoints endpoints, HttpTransport transport, HttpTransport anonymous, Scheduler timer) {
+    /**
+     * Creates a search.
+     *
+     * @param anonymous {@code transport} without the token, or the same if there is none
+     * @param isNeeded whether any call still waits; if not, a search gives up on silent servers
+     */
+    public LeaderSearch(
+            Endpoints endpoints,
+            HttpTransport transport,
+            HttpTransport anonymous,
+            Scheduler timer,
+            BooleanSupplier isNeeded) {
+        this.isNeeded = isNeeded;
         this.endpoints = endpoints;
         this.transport = transport;
         this.anonymous = anonymous;
@@ -228,7 +241,7 @@ public final class LeaderSearch {
         }
 
         private void onTimeout(Endpoint server) {
-            if (hasForwarder()) {
+            if (hasForwarder() || !isNeeded.getAsBoolean()) {
                 onFailure(server, NO_RESPONSE);
             } else {
                 query(server);

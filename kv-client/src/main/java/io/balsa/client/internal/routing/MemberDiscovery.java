@@ -38,6 +38,7 @@ public final class MemberDiscovery {
     private final Endpoints endpoints;
     private final HttpTransport authenticated;
     private final HttpTransport anonymous;
+    private final RetryPacer pacer;
     private final Scheduler timer;
     private final BooleanSupplier isWaitingForLock;
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -51,8 +52,10 @@ public final class MemberDiscovery {
             Endpoints endpoints,
             HttpTransport authenticated,
             HttpTransport anonymous,
+            RetryPacer pacer,
             Scheduler timer,
             BooleanSupplier isWaitingForLock) {
+        this.pacer = pacer;
         this.isWaitingForLock = isWaitingForLock;
         this.endpoints = endpoints;
         this.authenticated = authenticated;
@@ -154,14 +157,15 @@ public final class MemberDiscovery {
         if (endpoints.isUsable(member) || !endpoints.mayUse(member) || !isDue(member)) {
             return;
         }
+        long now = timer.nanoTime();
         probes.compute(
                 member,
                 (key, last) -> new Probe(
-                        timer.nanoTime(),
-                        last == null ? PAUSE_NANOS_MIN : Math.min(PAUSE_NANOS_MAX, 2 * last.pauseNanos())));
+                        now, last == null ? PAUSE_NANOS_MIN : Math.min(PAUSE_NANOS_MAX, 2 * last.pauseNanos())));
         get(anonymous, member, ServerReport.VERSION, report -> {
             if (report.isOfCluster(clusterId)) {
                 probes.remove(member);
+                pacer.responded(member, timer.nanoTime() - now);
                 endpoints.recordResponse(member);
                 endpoints.add(member);
             } else {

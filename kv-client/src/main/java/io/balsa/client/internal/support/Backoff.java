@@ -3,7 +3,7 @@ package io.balsa.client.internal.support;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Computes retry delays by exponential backoff with jitter. */
+/** Computes the retry delays of an application's call or listener, by exponential backoff with jitter. */
 public final class Backoff {
     /**
      * The first retry delay. It is short because followers redirect to a dead leader for only a few milliseconds. After
@@ -29,11 +29,6 @@ public final class Backoff {
 
     public Backoff(long maxNanos) {
         this.maxNanos = maxNanos;
-    }
-
-    /** Returns the default backoff, with no pause longer than {@code nanos}. */
-    public static Backoff atMost(long nanos) {
-        return new Backoff(Math.min(MAX_NANOS, nanos));
     }
 
     public long nextNanos(Duration retryAfter) {

@@ -25,7 +25,8 @@ final class MemberDiscoveryTest {
     private List<Endpoint> poll(boolean isWaitingForLock) {
         endpoints.setLeader(LEADER);
         HttpTransport transport = new Unreachable();
-        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, transport, clock, () -> isWaitingForLock);
+        MemberDiscovery discovery = new MemberDiscovery(
+                endpoints, transport, transport, new RetryPacer(clock), clock, () -> isWaitingForLock);
         discovery.start();
         clock.advance(Duration.ofSeconds(1));
         discovery.refreshIfDue();

@@ -1,0 +1,270 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Response;
+import io.balsa.client.ScriptedCalls.Sent;
+import io.balsa.client.internal.net.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What waiters, holders and failed acquisitions do during and after an outage. */
+@Timeout(30)
+final class WaiterOutageTest {
+    private static final Duration FOREVER = Duration.ofDays(1);
+    private static final Response NO_LEADER = Response.problem(503, "no_leader", "not_applied", true);
+    private static final Response NOT_FOUND = Response.problem(404, "lease_not_found", "not_applied", false);
+    private static final Response REVOKED = Response.json(200, "{\"deleted\":0,\"revision\":9}");
+
+    private final ScriptedCalls client = new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND);
+    private final Endpoint leader = Endpoint.parse(ScriptedCalls.FIRST);
+    private long ttlMillis = 15_000;
+
+    @BeforeEach
+    void knowTheLeader() {
+        client.endpoints.setLeader(leader);
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private DistributedLock lock() {
+        return new DistributedLock(client.calls, "job").ttl(Duration.ofMillis(ttlMillis));
+    }
+
+    private Response granted(int status, String field) {
+        String json = "{\"name\":\"job\",\"%s\":7,\"value\":\"\",\"ttlMillis\":%d,\"remainingMillis\":1}";
+        return Response.json(status, json.formatted(field, ttlMillis));
+    }
+
+    private CompletableFuture<Held> queue(LockAcquisition.Progress progress) {
+        CompletableFuture<Held> held = lock().lead(progress);
+        client.next("/v1/locks").respond(granted(202, "lease"));
+        return held;
+    }
+
+    private static boolean isPoll(Sent sent) {
+        return sent.target.contains("place=7");
+    }
+
+    private static boolean isRenewal(Sent sent) {
+        return sent.target.startsWith("/v1/leases/7/keepalive");
+    }
+
+    /** Lets the servers respond for a while, or stay silent where they return null. Returns the requests. */
+    private List<Sent> run(long millis, Function<Sent, @Nullable Response> servers) {
+        List<Sent> all = new ArrayList<>();
+        for (long passed = 0; passed < millis; passed += 10) {
+            for (List<Sent> next = client.rest(); !next.isEmpty(); next = client.rest()) {
+                all.addAll(next);
+                for (Sent sent : next) {
+                    Response response = servers.apply(sent);
+                    if (response != null) {
+                        sent.respond(response);
+                    }
+                }
+            }
+            client.advanceMillis(10);
+        }
+        return all;
+    }
+
+    private @Nullable Response whileHeldByAnother(Sent sent) {
+        return isRenewal(sent) ? granted(200, "lease") : null;
+    }
+
+    private Response onceFree(Sent sent) {
+        return granted(200, isPoll(sent) ? "fence" : "lease");
+    }
+
+    @Test
+    void waiterKeepsItsEntryThroughALongOutageWithFewRequests() throws Exception {
+        RetryErrors errors = new RetryErrors(client.clock::nanoTime, warning -> {});
+        CompletableFuture<Held> held = queue(errors);
+
+        List<Sent> sent = run(9_900, request -> NO_LEADER);
+        assertThat(errors.last()).isEmpty();
+        sent.addAll(run(200, request -> NO_LEADER));
+        assertThat(errors.last()).get().asString().contains("no_leader");
+        sent.addAll(run(110_000, request -> NO_LEADER));
+        assertThat(sent).hasSizeLessThan(60);
+
+        sent.addAll(run(3_700, this::onceFree));
+
+        assertThat(held.get().fence()).isEqualTo(7);
+        assertThat(held.get().isAlive()).isTrue();
+        assertThat(errors.last()).isEmpty();
+        assertThat(sent).allMatch(request -> isPoll(request) || isRenewal(request));
+    }
+
+    @Test
+    void waiterDoesNotActOnItsLockUntilARenewalHasSucceeded() throws Exception {
+        CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
+        run(20_000, request -> NO_LEADER);
+        client.calls.pacer().succeeded();
+
+        List<Sent> sent = run(20_000, request -> isPoll(request) ? onceFree(request) : NO_LEADER);
+        assertThat(sent).filteredOn(WaiterOutageTest::isPoll).hasSizeBetween(2, 20);
+
+        run(7_100, this::onceFree);
+        assertThat(held.get().isAlive()).isTrue();
+    }
+
+    @Test
+    void waiterRejoinsIfItsEntryHasExpired() {
+        var unused = queue(LockAcquisition.Progress.IGNORED);
+        run(20_000, request -> NO_LEADER);
+
+        Await.until(() -> run(100, request -> isPoll(request) || isRenewal(request) ? NOT_FOUND : null).stream()
+                .anyMatch(request -> request.target.contains("queue")));
+    }
+
+    @Test
+    void holderThatWasAWaiterLosesItsLockForGood() throws Exception {
+        CompletableFuture<Held> acquired = queue(LockAcquisition.Progress.IGNORED);
+        run(10, this::onceFree);
+        Held held = acquired.get();
+
+        run(9_900, request -> NO_LEADER);
+        assertThat(held.isAlive()).isTrue();
+        run(200, request -> NO_LEADER);
+
+        assertThat(held.lost().get()).contains("not renewed within 10000 ms", "no_leader");
+        assertThat(run(20_000, this::onceFree)).isEmpty();
+        assertThat(held.isAlive()).isFalse();
+    }
+
+    /** The manual promises this for an outage that begins just before a renewal is due. */
+    @ParameterizedTest
+    @ValueSource(longs = {1_200, 3_000, 15_000, 60_000})
+    void holderSurvivesAnOutageOfAThirdOfItsTtl(long ttl) throws Exception {
+        ttlMillis = ttl;
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        Held held = acquired.get();
+        client.awaitNext("/v1/leases/7/keepalive").respond(granted(200, "lease"));
+
+        run(ttl / 4 + ttl / 3, request -> NO_LEADER);
+        run(ttl, this::onceFree);
+
+        assertThat(held.isAlive()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_000, 15_000, 600_000})
+    void waiterLeavesASilentLeaderWithinFiveSecondsWhateverItsTtl(long ttl) throws Exception {
+        ttlMillis = ttl;
+        CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
+        assertThat(run(7_520, this::whileHeldByAnother))
+                .filteredOn(WaiterOutageTest::isPoll)
+                .hasSize(1);
+
+        List<Sent> sent = run(4_900, request -> request.endpoint.equals(leader) ? null : onceFree(request));
+
+        assertThat(sent).anyMatch(request -> isPoll(request) && !request.endpoint.equals(leader));
+        assertThat(sent).allMatch(request -> isPoll(request) || isRenewal(request));
+        assertThat(held.get().fence()).isEqualTo(7);
+    }
+
+    /** Behind a balancer, the poll and the renewals can reach different servers. */
+    @Test
+    void waiterRepeatsItsPollOnceAfterAnElection() {
+        client.endpoints.recordTerm(leader, 2);
+        var unused = queue(LockAcquisition.Progress.IGNORED);
+        run(4_000, this::whileHeldByAnother);
+
+        client.endpoints.recordTerm(leader, 3);
+
+        assertThat(run(12_000, this::whileHeldByAnother))
+                .filteredOn(WaiterOutageTest::isPoll)
+                .hasSize(1);
+    }
+
+    @Test
+    void waitThatEndsInAnOutageFailsWithItsCauseAndLeavesTheQueueAfterwards() {
+        CompletableFuture<Held> held = lock().acquireAsync(Duration.ofSeconds(30));
+        client.next("/v1/locks").respond(granted(202, "lease"));
+
+        run(40_000, request -> NO_LEADER);
+        assertThat(held)
+                .failsWithin(FOREVER)
+                .withThrowableThat()
+                .havingCause()
+                .withMessageContainingAll("not acquired within 30000 ms", "no_leader");
+
+        assertThat(run(10_000, request -> REVOKED))
+                .filteredOn(request -> !request.target.equals("/v1/status"))
+                .singleElement()
+                .matches(request -> request.target.startsWith("/v1/leases/7?"));
+    }
+
+    @Test
+    void acquisitionWithAnUnknownOutcomeIsUndoneAfterTheOutage() {
+        CompletableFuture<Held> held = lock().acquireAsync(Duration.ofSeconds(1));
+        Sent first = client.next("/v1/locks");
+        first.respond(Response.drop());
+        run(60_000, request -> NO_LEADER);
+        assertThat(held).failsWithin(FOREVER).withThrowableThat().withCauseInstanceOf(NotAppliedException.class);
+
+        assertUndone(first);
+    }
+
+    @Test
+    void cancelledAcquisitionIsUndoneIfItsRequestLaterFailsWithAnUnknownOutcome() {
+        CompletableFuture<Held> held = lock().acquireAsync(FOREVER);
+        Sent first = client.next("/v1/locks");
+        held.cancel(false);
+        first.respond(Response.drop());
+        run(60_000, request -> NO_LEADER);
+
+        assertUndone(first);
+    }
+
+    @Test
+    void tryAcquireWithAnUnknownOutcomeIsUndoneAfterTheOutage() {
+        CompletableFuture<?> call = CompletableFuture.supplyAsync(lock()::tryAcquire);
+        List<Sent> sent = new ArrayList<>();
+        Await.until(() -> sent.addAll(client.rest()));
+        sent.get(0).respond(Response.drop());
+        Await.until(() -> {
+            run(1_000, request -> NO_LEADER);
+            return call.isDone();
+        });
+        assertThat(call).failsWithin(FOREVER).withThrowableThat().withCauseInstanceOf(UnknownOutcomeException.class);
+        run(10_000, request -> NO_LEADER);
+
+        assertUndone(sent.get(0));
+    }
+
+    @Test
+    void acquisitionThatWasCertainlyRejectedSendsNothingAfterwards() {
+        CompletableFuture<Held> held = lock().acquireAsync(Duration.ofSeconds(1));
+        run(10_000, request -> NO_LEADER);
+        assertThat(held).failsWithin(FOREVER);
+
+        assertThat(run(10_000, this::onceFree)).isEmpty();
+    }
+
+    private void assertUndone(Sent request) {
+        List<Sent> sent = run(10_000, next -> next.target.startsWith("/v1/locks") ? granted(201, "fence") : REVOKED);
+        sent.removeIf(next -> next.target.equals("/v1/status"));
+
+        assertThat(sent).hasSize(2);
+        assertThat(sent.get(0).body).isEqualTo(request.body);
+        assertThat(sent.get(0).request.headers().get("Idempotency-Key"))
+                .isEqualTo(request.request.headers().get("Idempotency-Key"));
+        assertThat(sent.get(1).target).startsWith("/v1/leases/7?").contains("DELETE");
+    }
+}
