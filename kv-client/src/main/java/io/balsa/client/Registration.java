@@ -88,6 +88,7 @@ public final class Registration implements AutoCloseable {
                 }
             }
         }
+        closeLease();
     }
 
     private void keepPresent(Waiter waiter) {
@@ -98,17 +99,17 @@ public final class Registration implements AutoCloseable {
                 } catch (BalsaException failure) {
                     calls.leases().lifecycle().check(toString()); // Closing is no error.
                     errors.retrying(failure);
-                    closeWatch(); // The next one lists the key again, because the write may have been applied.
+                    checkAgain();
                 } catch (RuntimeException | Error internal) {
-                    closeWatch();
+                    checkAgain();
                     warn("the client failed internally", internal);
                 }
                 waiter.await(() -> false, PAUSE);
             }
         } finally {
+            closeWatch();
             if (isStopped()) {
-                closeWatch();
-                closeLease();
+                closeLease(); // Before the waiter closes, so that a closing client waits for the revocation.
             }
         }
     }
@@ -118,7 +119,7 @@ public final class Registration implements AutoCloseable {
         RenewingLease own = lease;
         if (own == null || own.hasEnded()) {
             closeLease();
-            closeWatch();
+            checkAgain();
             own = waiter.lease(ttl);
             lease = own.makeResumable(failure -> {
                 if (failure instanceof BalsaException error) {
@@ -170,6 +171,15 @@ public final class Registration implements AutoCloseable {
         RenewingLease own = lease;
         if (own != null) {
             own.close();
+        }
+    }
+
+    private void checkAgain() {
+        KeyWatch open = watch;
+        if (open != null && open.denial == null) {
+            open.hasNews.set(true);
+        } else {
+            closeWatch();
         }
     }
 
