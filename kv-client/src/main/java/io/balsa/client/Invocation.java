@@ -475,8 +475,10 @@ final class Invocation<T> {
         long left = endNanos - nowNanos;
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
-        long elapsed = call.options().deadline().toNanos() - left;
-        long share = operation.isRenewal() ? shared.pacer.timeoutNanos(attempt.endpoint(), elapsed, left) : left / 2;
+        long deadline = call.options().deadline().toNanos();
+        long share = operation.isRenewal()
+                ? shared.pacer.timeoutNanos(attempt.endpoint(), deadline - left, deadline)
+                : left / 2;
         long nanos = Math.max(share, nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);

@@ -110,6 +110,17 @@ final class WaiterOutageTest {
     }
 
     @Test
+    void waiterSendsFewRequestsToServersThatHang() throws Exception {
+        CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
+        run(20_000, request -> null);
+
+        assertThat(run(100_000, request -> null)).hasSizeLessThan(70);
+
+        run(7_000, this::onceFree);
+        assertThat(held.get().fence()).isEqualTo(7);
+    }
+
+    @Test
     void waiterDoesNotActOnItsLockUntilARenewalHasSucceeded() throws Exception {
         CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
         run(20_000, request -> NO_LEADER);

@@ -72,11 +72,12 @@ public final class RetryPacer {
 
     /**
      * Returns how long a renewal waits for a server before it also tries another. That grows with the server's last
-     * response time and with the age of the renewal, and always leaves time for another attempt.
+     * response time and with the age of the renewal or the backoff, up to half of the renewal's deadline.
      */
-    public long timeoutNanos(Endpoint server, long elapsedNanos, long leftNanos) {
-        long grown = 2 * Math.max(elapsedNanos, slowNanos.getOrDefault(server, 0L));
-        return Math.min(leftNanos / 2, Math.max(grown, Math.min(TIMEOUT_NANOS, leftNanos / 4)));
+    public synchronized long timeoutNanos(Endpoint server, long elapsedNanos, long deadlineNanos) {
+        long ageNanos = Math.max(elapsedNanos, isBackingOff ? timer.nanoTime() - backoffSinceNanos : 0);
+        long grown = 2 * Math.max(ageNanos, slowNanos.getOrDefault(server, 0L));
+        return Math.min(deadlineNanos / 2, Math.max(grown, Math.min(TIMEOUT_NANOS, deadlineNanos / 4)));
     }
 
     /** Returns how long to allow for a request on a new connection, which takes up to four round trips. */

@@ -145,11 +145,12 @@ final class RetryPacerTest {
     }
 
     @Test
-    void aTimeoutFollowsItsServersResponseTimeAndLeavesTimeForAnotherAttempt() {
+    void aTimeoutGrowsWithItsServersResponseTimeAndTheAgeOfTheRenewalOrBackoff() {
         Endpoint slow = Endpoint.parse("http://slow:1");
         assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(750);
         assertThat(timeoutMillis(slow, 0, 1_200)).isEqualTo(300);
-        assertThat(timeoutMillis(slow, 750, 4_250)).isEqualTo(1_500);
+        assertThat(timeoutMillis(slow, 750, 5_000)).isEqualTo(1_500);
+        assertThat(timeoutMillis(slow, 4_000, 5_000)).isEqualTo(2_500);
 
         pacer.responded(slow, Duration.ofSeconds(2).toNanos());
         assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(2_500);
@@ -157,9 +158,13 @@ final class RetryPacerTest {
 
         pacer.responded(slow, Duration.ofMillis(10).toNanos());
         assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(750);
+
+        new Work().failed();
+        advanceMillis(1_000);
+        assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(2_000);
     }
 
-    private long timeoutMillis(Endpoint server, long elapsedMillis, long leftMillis) {
-        return pacer.timeoutNanos(server, elapsedMillis * 1_000_000, leftMillis * 1_000_000) / 1_000_000;
+    private long timeoutMillis(Endpoint server, long elapsedMillis, long deadlineMillis) {
+        return pacer.timeoutNanos(server, elapsedMillis * 1_000_000, deadlineMillis * 1_000_000) / 1_000_000;
     }
 }
