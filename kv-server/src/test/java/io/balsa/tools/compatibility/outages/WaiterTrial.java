@@ -1,0 +1,75 @@
+package io.balsa.tools.compatibility.outages;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.testkit.compatibility.Build;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Ten clients of each build wait with a long TTL, each for its own lock. The locks are released when the fault has begun. */
+final class WaiterTrial {
+    private static final Duration TTL = Duration.ofSeconds(60);
+    private static final int WAITERS = 10;
+    private static final double LEARNED_SECONDS_MAX = 5;
+
+    /** Waiters have become idle by then, and the fault meets their renewals in every phase. */
+    private static final Duration STAGGER = Duration.ofMillis(3_200);
+
+    private WaiterTrial() {}
+
+    static List<Figures> run(Row row, Servers servers, List<ClientBuild> builds) throws Exception {
+        List<String> endpoints = servers.newProxies().urls();
+        List<Application> clients = new ArrayList<>();
+        List<Long> holders = new ArrayList<>();
+        List<CompletableFuture<Long>> learned = new ArrayList<>();
+        try {
+            try (BalsaClient operator = servers.operator()) {
+                for (int i = 0; i < WAITERS; i++) {
+                    for (ClientBuild build : builds) {
+                        String name = row.name() + "/" + clients.size();
+                        var lock = operator.lock(name).ttl(TTL.multipliedBy(10));
+                        holders.add(lock.acquire(TTL).fence());
+                        Application waiter = build.connect(endpoints, null);
+                        clients.add(waiter);
+                        learned.add(waiter.acquire(name, TTL).thenApply(held -> System.nanoTime()));
+                        Build.await(
+                                name + " has a waiter",
+                                () -> !lock.info().orElseThrow().queue().isEmpty());
+                    }
+                    TimeUnit.MILLISECONDS.sleep(STAGGER.toMillis());
+                }
+            }
+            servers.begin(row.fault());
+            long begin = System.nanoTime();
+            try (BalsaClient operator = servers.operator()) {
+                holders.stream().map(operator::endLeaseAsync).toList().forEach(CompletableFuture::join);
+            }
+            Build.await("every waiter has its lock", () -> learned.stream().allMatch(CompletableFuture::isDone));
+            servers.end();
+            List<Figures> results = new ArrayList<>();
+            for (int build = 0; build < builds.size(); build++) {
+                List<Double> seconds = new ArrayList<>();
+                for (int i = build; i < learned.size(); i += builds.size()) {
+                    seconds.add((learned.get(i).join() - begin) / 1e9);
+                }
+                results.add(figures(seconds.stream().sorted().toList()));
+            }
+            return results;
+        } finally {
+            clients.forEach(Application::close);
+        }
+    }
+
+    private static Figures figures(List<Double> seconds) {
+        Figures figures = new Figures();
+        figures.time("seconds until half have their lock", seconds.get(WAITERS / 2), Figures.NO_LIMIT, "");
+        figures.time(
+                "seconds until all have their lock",
+                seconds.get(WAITERS - 1),
+                LEARNED_SECONDS_MAX,
+                seconds.stream().map(Figures::format).toList());
+        return figures;
+    }
+}
