@@ -28,6 +28,8 @@ final class Clusters implements AutoCloseable {
     /** The ports that the servers of {@link #home} advertise, and that the network controls. */
     final List<Integer> advertised = List.of(Ports.free(), Ports.free(), Ports.free());
 
+    final LeaseTime leaseTime = new LeaseTime();
+
     private final Path directory;
     private final List<LocalNode> others = new ArrayList<>();
     private @Nullable LocalNode stranger;
@@ -53,6 +55,7 @@ final class Clusters implements AutoCloseable {
                 "--election-ms=700-1400",
                 LocalNode.peers(home.toArray(LocalNode[]::new)),
                 advertise(home.indexOf(node)));
+        leaseTime.control(node);
     }
 
     private String advertise(int index) {
@@ -104,6 +107,7 @@ final class Clusters implements AutoCloseable {
 
     private LocalNode startAlone(LocalNode node) throws Exception {
         Servers.start(node, advertise(0));
+        leaseTime.control(node);
         node.awaitReady();
         writePages(node);
         return node;

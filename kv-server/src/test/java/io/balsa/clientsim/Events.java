@@ -46,11 +46,16 @@ final class Events implements AutoCloseable {
         this.random = random;
         this.own = clusters.home;
         this.uuid = Servers.uuid(server());
+        clusters.leaseTime.runOn(own);
     }
 
     /** Returns a server of the cluster that the clients should use. */
     LocalNode server() {
         return own.get(0);
+    }
+
+    List<LocalNode> servers() {
+        return own;
     }
 
     boolean hasRestored() {
@@ -141,7 +146,7 @@ final class Events implements AutoCloseable {
         own.forEach(LocalNode::awaitReady);
     }
 
-    private void transfer(LocalNode target) {
+    void transfer(LocalNode target) {
         world.finish(List.of(world.start(
                 () -> Servers.send(target, "POST /v1/cluster/leader", "{\"target\":\"" + target.id + "\"}"))));
     }
@@ -168,6 +173,7 @@ final class Events implements AutoCloseable {
     private void restore() throws Exception {
         own = List.of(clusters.restored());
         uuid = Servers.uuid(server());
+        clusters.leaseTime.runOn(own);
         network.leadTo(own);
         world.check(
                 world.time.runUntil(this::areClientsInOwnCluster),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Network implements AutoCloseable {
     private static final String HOST = "balsa.test";
     private static final long DNS_CACHE_MILLIS = 30_000;
+    private static final long SLOW_MILLIS = 2_000;
     private static final Pattern KEY_CALL = Pattern.compile("/v1/(kv|txn|batch).*");
 
     /** How the clients reach the servers. Only with {@code DIRECT} can they use the advertised addresses. */
@@ -81,6 +82,10 @@ final class Network implements AutoCloseable {
 
     volatile @Nullable StatusFault statusFault;
     volatile long latencyMillis;
+
+    /** A server whose responses arrive {@link #SLOW_MILLIS} late. */
+    volatile @Nullable LocalNode slow;
+
     volatile Tap tap = (request, server) -> {};
 
     private final SimulatedTime time;
@@ -237,6 +242,7 @@ final class Network implements AutoCloseable {
                 withhold(request, client, server, response.status() / 100 == 2 ? flushMillis : 0);
             }
             withhold(request, client, server, drawn == Fault.LATE_RESPONSE ? random.nextInt(6_000) : 0);
+            withhold(request, client, server, server.equals(slow) ? SLOW_MILLIS : 0);
             if (client.isOpen()) {
                 tap.responded(request, server);
             }

@@ -12,6 +12,12 @@ enum Property {
     /** A leader that was asked to step down releases its lock after its next renewal. */
     LEADER_STEPS_DOWN,
     SHORT_OUTAGE_LOSES_NO_LOCK,
+    /** No registration is deleted, and no waiter loses its queue entry, in an outage that the servers' leases survive. */
+    OUTAGE_LOSES_NO_ENTRY,
+    /** An unreachable holder reports its loss, and the lease of an unreachable client expires. */
+    UNRENEWED_LEASE_ENDS,
+    /** A failed acquisition leaves no holder and no waiter, and a closed registration no key. */
+    NOTHING_IS_ABANDONED,
     /** With write sessions, a killed server or a transfer fails no key call. */
     FAILOVER_FAILS_NO_CALL,
     /** A slow link, a slow flush or an unavailable status fails no key call whose deadline allows for it. */

@@ -36,8 +36,7 @@ final class RecipeWorkload implements Workload {
 
     @Override
     public void step(BalsaClient client, Random random) throws InterruptedException {
-        // Exempt, by "Locks and elections" in the client's guide: if a response is lost, a queue entry can remain
-        // until its TTL expires. So each round has a new name.
+        // The name selects the recipe, so each round has a new one.
         String name = world.prefix + "/recipe/" + world.round;
         long millis = random.nextInt(1_500);
         DistributedLock lock = client.lock(name).ttl(World.TTL);
@@ -52,6 +51,13 @@ final class RecipeWorkload implements Workload {
                 hold(client, name, reads ? shared.acquireRead(WAIT) : shared.acquireWrite(WAIT), reads, millis);
             }
             default -> meet(client, name);
+        }
+    }
+
+    @Override
+    public void check(BalsaClient operator) {
+        for (String kind : List.of("", "semaphores/", "rwlocks/")) {
+            world.checkNothingRemains(() -> operator.locks(kind + world.prefix + "/recipe/"));
         }
     }
 

@@ -27,15 +27,19 @@ final class Scenario {
     private final World world;
     private final Events events;
     private final Random random;
+    private final Clusters clusters;
+    private final InstanceWorkload instances;
     private final List<Workload> workloads = new ArrayList<>();
     private final List<Held> longHeld = new CopyOnWriteArrayList<>();
     private final long threadsBefore = World.clientThreads();
     private volatile boolean hasFaults = true;
 
-    private Scenario(World world, Events events, Random random) {
+    private Scenario(World world, Events events, Random random, Clusters clusters) {
         this.world = world;
         this.events = events;
         this.random = random;
+        this.clusters = clusters;
+        this.instances = new InstanceWorkload(world);
     }
 
     /** Runs a seed, and returns its steps if it has violated a property. Consecutive seeds take different routes. */
@@ -45,12 +49,12 @@ final class Scenario {
         Network.Route route = List.of(Network.Route.values()).get(Math.floorMod(seed, OS.LINUX.isCurrentOs() ? 4 : 3));
         try (World world = new World(seed, route, clusters);
                 Events events = new Events(world, clusters, random)) {
-            new Scenario(world, events, random).play(new Random(new SplittableRandom(~seed).nextLong()));
+            new Scenario(world, events, random, clusters).play(new Random(new SplittableRandom(~seed).nextLong()));
             return world.hasFailed() ? Optional.of("seed " + seed + " failed:\n" + world.steps()) : Optional.empty();
         }
     }
 
-    /** The hindrance has a separate generator, so a new kind of it does not change the events of recorded seeds. */
+    /** The hindrance and the outage have a separate generator, so a new kind does not change the events of recorded seeds. */
     private void play(Random forHindrance) throws Exception {
         int hinderedRound = 1 + forHindrance.nextInt(EVENTS);
         openClients();
@@ -61,6 +65,9 @@ final class Scenario {
             if (i == hinderedRound) {
                 runEvent(new Hindrances(world, forHindrance)::runNext);
             }
+        }
+        if (!world.hasFailed()) {
+            runEvent(new Outages(world, events, clusters, instances, forHindrance)::runNext);
         }
         hasFaults = false;
         world.log("the faults have ended");
@@ -77,6 +84,7 @@ final class Scenario {
                 .filter(workload -> random.nextInt(4) > 0)
                 .forEach(workloads::add);
         workloads.add(new PlannedMove(world, events::hasRestored));
+        workloads.add(instances);
         world.log(world.network.route
                 + (world.network.hasSessions ? " with write sessions and " : " with ")
                 + workloads.stream()
@@ -103,8 +111,8 @@ final class Scenario {
         for (Workload workload : workloads) {
             for (BalsaClient client : world.clients) {
                 // A separate seed keeps the events of recorded seeds.
-                Random choices =
-                        new Random(workload instanceof PlannedMove ? world.prefix.hashCode() : random.nextLong());
+                boolean isSeparate = workload instanceof PlannedMove || workload instanceof InstanceWorkload;
+                Random choices = new Random(isSeparate ? world.prefix.hashCode() : random.nextLong());
                 started.add(world.start(() -> application.run(workload, client, choices)));
             }
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * The time of the clients and the network. It runs ahead while they are idle, and waits while a server works on a
+ * The time of the clients, the network and the leases. It runs ahead while they are idle, and waits while a server works on a
  * request, so a slow machine causes few timeouts. Only the scenario's thread advances it.
  */
 final class SimulatedTime {
@@ -19,11 +19,17 @@ final class SimulatedTime {
     /** How long a tick waits for the servers. */
     private static final Duration BUSY_MAX = Duration.ofMillis(100);
 
-    final ManualClock clock = new ManualClock();
-    private final BooleanSupplier isBusy;
+    /** The same without a quorum, when the servers keep requests waiting for longer than is worth simulating. */
+    private static final Duration STALLED_MAX = Duration.ofMillis(2);
 
-    SimulatedTime(BooleanSupplier isBusy) {
+    final ManualClock clock = new ManualClock();
+    boolean areServersStalled;
+    private final BooleanSupplier isBusy;
+    private final LeaseTime leaseTime;
+
+    SimulatedTime(BooleanSupplier isBusy, LeaseTime leaseTime) {
         this.isBusy = isBusy;
+        this.leaseTime = leaseTime;
     }
 
     long millis() {
@@ -31,11 +37,14 @@ final class SimulatedTime {
     }
 
     void tick() {
-        TimeLimit wait = new TimeLimit(BUSY_MAX);
+        TimeLimit wait = new TimeLimit(areServersStalled ? STALLED_MAX : BUSY_MAX);
         do {
             LockSupport.parkNanos(POLL_NANOS);
         } while (isBusy.getAsBoolean() && !wait.isExpired());
         clock.advance(TICK);
+        if (millis() % LeaseTime.STEP_MILLIS == 0) {
+            leaseTime.step();
+        }
     }
 
     void run(long duration) {
@@ -54,6 +63,18 @@ final class SimulatedTime {
                 return false;
             }
             tick();
+        }
+        return true;
+    }
+
+    /** Returns whether the condition became true within the duration. It may be costly, so it is checked twice a second. */
+    boolean runUntil(BooleanSupplier condition, long duration) {
+        long end = millis() + duration;
+        while (!condition.getAsBoolean()) {
+            if (millis() >= end) {
+                return false;
+            }
+            run(500);
         }
         return true;
     }

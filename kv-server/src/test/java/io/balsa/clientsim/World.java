@@ -17,11 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What the events and workloads of one seed share: the clients, their network, and the record of what happened. */
 final class World implements AutoCloseable {
-    /** Much longer than any outage. The servers count it in real time, so no lease expires there. */
+    /** Much longer than any outage. {@link InstanceWorkload} has the leases that can expire. */
     static final Duration TTL = Duration.ofMinutes(3);
 
     final List<BalsaClient> clients = new ArrayList<>();
@@ -29,7 +30,7 @@ final class World implements AutoCloseable {
     /** Temporary clients, which run no workload. */
     final List<BalsaClient> visitors = new ArrayList<>();
 
-    final SimulatedTime time = new SimulatedTime(this::isBusy);
+    final SimulatedTime time;
     final Network network;
     final String prefix;
 
@@ -50,6 +51,7 @@ final class World implements AutoCloseable {
 
     World(long seed, Network.Route route, Clusters clusters) throws IOException {
         prefix = "seed" + seed + "/";
+        time = new SimulatedTime(this::isBusy, clusters.leaseTime);
         network = new Network(route, clusters, time, new Random(seed));
     }
 
@@ -89,6 +91,11 @@ final class World implements AutoCloseable {
         if (!holds && violations.putIfAbsent(property, detail.toString()) == null) {
             log("VIOLATED " + property + ": " + detail);
         }
+    }
+
+    /** Gives the clients time to remove what they no longer use, but far less than {@link #TTL}. */
+    void checkNothingRemains(Supplier<List<?>> entries) {
+        check(time.runUntil(() -> entries.get().isEmpty(), 10_000), Property.NOTHING_IS_ABANDONED, entries.get());
     }
 
     boolean hasFailed() {

@@ -12,6 +12,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.ServerCommand;
+import io.balsa.node.loop.RaftThread;
 import io.balsa.process.Ports;
 import io.balsa.raft.NodeId;
 import io.balsa.server.Host;
@@ -21,6 +22,7 @@ import io.balsa.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +59,7 @@ public final class LocalNode implements AutoCloseable {
     public final String http = "127.0.0.1:" + httpPort;
     public final String url = "http://" + http;
     public final String raft = "127.0.0.1:" + raftPort;
-    private @Nullable Server server;
+    private volatile @Nullable Server server;
     private long memoryBytes = Runtime.getRuntime().maxMemory();
 
     public LocalNode(Path parent, String id) throws IOException {
@@ -130,6 +132,17 @@ public final class LocalNode implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(WAIT_MAX)
                 .until(Objects.requireNonNull(server, "not started")::isReady);
+    }
+
+    public boolean isRunning() {
+        return server != null;
+    }
+
+    /** Returns the running server's Raft thread, which has operations that no route offers. */
+    public RaftThread raftThread() throws ReflectiveOperationException {
+        Field field = Server.class.getDeclaredField("raftThread");
+        field.setAccessible(true);
+        return (RaftThread) field.get(Objects.requireNonNull(server, "not started"));
     }
 
     /** Returns a builder for a client of this server, with timeouts that outlast a busy machine. */
