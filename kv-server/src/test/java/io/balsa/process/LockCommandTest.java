@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.DistributedLock;
+import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.client.KeyValue;
 import io.balsa.testkit.ProcessCluster;
@@ -299,6 +300,30 @@ final class LockCommandTest {
                 .isEqualTo(125);
         assertThat(exit(balsa("elect", "usage", "--check-timeout=1s", "--", "true")))
                 .isEqualTo(2);
+    }
+
+    @Test
+    void waitingCommandsKeepTheirQueueEntriesThroughAnOutageLongerThanTheirTtl() throws Exception {
+        Duration ttl = Duration.ofSeconds(12);
+        DistributedLock lock = client.lock("queued").ttl(Duration.ofHours(1));
+        List<String> entries;
+        try (Held held = lock.acquire(LATE_MAX)) {
+            for (String command : List.of("lock", "elect")) {
+                balsa(command, held.name(), "--ttl=" + ttl.toSeconds() + "s", "--", "sh", "-c", "echo fence-$BALSA_FENCE.");
+            }
+            entries = await()
+                    .atMost(LATE_MAX)
+                    .until(() -> lock.info().orElseThrow().queue(), queue -> queue.size() == 2)
+                    .stream()
+                    .map(entry -> "fence-" + entry.lease() + ".")
+                    .toList();
+            cluster.servers().forEach(ServerProcess::pause);
+            Thread.sleep(ttl.plusSeconds(1).toMillis());
+            cluster.servers().forEach(ServerProcess::resume);
+        }
+        for (String entry : entries) {
+            awaitOutput(entry);
+        }
     }
 
     /** Which servers stand still together with the old leader's machine. */

@@ -10,6 +10,7 @@ import io.balsa.client.Changes;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.Registration;
 import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
@@ -60,6 +61,7 @@ final class Caller {
             case SEMAPHORE -> peer.semaphore(name, 1).ttl(LONG_TTL).acquire(Duration.ZERO);
             case READ_LOCK -> peer.readWriteLock(name).ttl(LONG_TTL).acquireWrite(Duration.ZERO);
             case WRITE_LOCK -> reader(peer, name);
+            case REGISTRATION -> otherWriter(peer, name);
             default -> null;
         };
     }
@@ -69,6 +71,13 @@ final class Caller {
         Lease reader = peer.readWriteLock(name).ttl(LONG_TTL).acquireRead(Duration.ZERO);
         RecipeServer.eventually(() -> peer.lock("rwlocks/" + name).holder().isEmpty());
         return reader;
+    }
+
+    /** Returns the lease of a key that the caller's registration must leave alone. */
+    private static Lease otherWriter(BalsaClient peer, String name) {
+        Lease lease = peer.lease(LONG_TTL);
+        peer.put(name, "peer", CallOption.lease(lease));
+        return lease;
     }
 
     Caller start(BalsaClient client, Duration wait, Duration ttl) {
@@ -100,6 +109,7 @@ final class Caller {
                 yield OK;
             }
             case LEASE -> lease(client, wait, ttl);
+            case REGISTRATION -> register(client, wait, ttl);
             case WATCH -> watch(client, wait);
             case CACHE -> cache(client, wait);
         };
@@ -130,6 +140,17 @@ final class Caller {
                 client.put(name, "still up", CallOption.lease(lease), CallOption.exactlyOnce(), LONG_DEADLINE);
             }
             return result;
+        }
+    }
+
+    private String register(BalsaClient client, Duration wait, Duration ttl) {
+        try (Registration registration = client.register(name, "up", ttl)) {
+            return awaitEvent(wait, () -> {
+                if (registration.isConfirmed()) {
+                    event.complete(OK);
+                }
+                registration.lastError().map(BalsaException::code).filter("forbidden"::equals).ifPresent(event::complete);
+            });
         }
     }
 
@@ -198,7 +219,7 @@ final class Caller {
     /** Unblocks the caller, for example by releasing the lock that it waits for. */
     void letProceed() {
         switch (recipe) {
-            case LOCK, ELECTION, SEMAPHORE, READ_LOCK, WRITE_LOCK -> removeObstacle();
+            case LOCK, ELECTION, SEMAPHORE, READ_LOCK, WRITE_LOCK, REGISTRATION -> removeObstacle();
             case BARRIER -> peer.barrier(name, 2).await(RecipeServer.LONG);
             case LEASE -> event.complete(OK);
             case WATCH, CACHE -> peer.put(name, "go", CallOption.exactlyOnce());

@@ -2,7 +2,6 @@ package io.balsa.recipes;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
-import io.balsa.client.CallOption;
 import io.balsa.client.Codec;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.HealthCheck;
@@ -10,6 +9,7 @@ import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.PutResult;
+import io.balsa.client.Registration;
 import io.balsa.client.TypedCache;
 import io.balsa.client.TypedValue;
 import java.lang.reflect.Proxy;
@@ -94,13 +94,9 @@ final class ManualExamples {
         painted.add(color);
     }
 
-    LeaderElection register(String address) {
+    Registration register(String address) {
         // Example in java.md
-        String key = "services/orders/" + address;
-        LeaderElection registration = client.elect(key, address, held -> {
-            client.put(key, address, CallOption.lease(held));
-            Thread.sleep(Long.MAX_VALUE);
-        });
+        Registration registration = client.register("services/orders/" + address, address);
         // End
         return registration;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.ListQuery;
+import io.balsa.client.Registration;
 import io.balsa.client.Txn;
 import io.balsa.process.TcpProxy;
 import java.io.IOException;
@@ -155,8 +156,8 @@ final class ManualExamplesTest {
                 BalsaClient client = server.operator()) {
             ManualExamples application = new ManualExamples(client);
             Supplier<List<String>> addresses = application.discover();
-            LeaderElection first = application.register("a:80");
-            LeaderElection second = application.register("b:80");
+            Registration first = application.register("a:80");
+            Registration second = application.register("b:80");
             eventually(() -> addresses.get().equals(List.of("a:80", "b:80")));
 
             // A restore removes all leases and their keys.

@@ -9,6 +9,7 @@ enum Recipe {
     WRITE_LOCK("lock_held"),
     BARRIER("barrier_closed"),
     LEASE("timeout"),
+    REGISTRATION("timeout"),
     WATCH("timeout"),
     CACHE("false");
 

@@ -11,6 +11,7 @@ import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
 import io.balsa.client.LeasePage;
 import io.balsa.client.ListQuery;
+import io.balsa.client.LockInfo;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class RecipeContractTest {
     /** The steps that fail. {@code -Dbalsa.steps=.*} adds calls, batching, routing and networking, and takes several minutes. */
     private static final String STEPS = System.getProperty(
             "balsa.steps",
-            "(Lease[sR]|RenewingLease|LockAcquisition|LeaderElection|WatchSession|RetryingListener|StepChain).*");
+            "(Lease[sR]|RenewingLease|LockAcquisition|LeaderElection|Registration|WatchSession|RetryingListener|StepChain).*");
 
     /** The permissions that the documentation names. */
     private static final Role APP = Role.named("app")
@@ -105,7 +106,7 @@ final class RecipeContractTest {
         } finally {
             client.close();
         }
-        awaitNoThread("balsa-(client|leader).*");
+        awaitNoThread("balsa-(client|leader|registration).*");
     }
 
     @ParameterizedTest
@@ -141,7 +142,7 @@ final class RecipeContractTest {
                 // What is still held is left to expire, unless its holder closes it in time.
                 var unused = peer.endLeaseAsync(caller.leaseId.get());
             }
-            case ELECTION, WATCH -> {
+            case ELECTION, REGISTRATION, WATCH -> {
                 awaitNoThread("balsa-leader.*");
                 RecipeServer.eventually(() -> server.waiters() == 0);
                 caller.interrupt();
@@ -325,7 +326,7 @@ final class RecipeContractTest {
         inner.forEach(caller -> caller.expect(Caller.OK));
     }
 
-    /** Longer than the deadline of a request, and long enough for the waiters to lose their leases. */
+    /** Longer than the deadline of a request, and long enough for a holder to lose its lease. Waiters keep theirs. */
     @Test
     @Tag("slow")
     void blockedRecipeCallsSucceedAfterTheOnlyServerRestarts() throws Exception {
@@ -337,6 +338,11 @@ final class RecipeContractTest {
         List<Caller> impatient = Caller.BLOCKING.stream().map(this::caller).toList();
         List<Caller> late = Stream.of(Recipe.values()).map(this::caller).toList();
         Held released = client.lock("app/released").ttl(Caller.LONG_TTL).acquire(FOREVER);
+        List<String> queued = all.stream()
+                .filter(caller -> caller.recipe == Recipe.LOCK || caller.recipe == Recipe.ELECTION)
+                .map(caller -> caller.name)
+                .toList();
+        List<Long> entries = queueEntries(queued);
         Lease expiring = peer.lease(SHORT_TTL);
         server.close();
         try (expiring) {
@@ -351,9 +357,17 @@ final class RecipeContractTest {
             server.start();
         }
         awaitWaiting(all);
+        assertThat(queueEntries(queued)).hasSize(2).isEqualTo(entries);
         all.forEach(Caller::letProceed);
         all.forEach(caller -> caller.expect(Caller.OK));
         assertThat(late).filteredOn(caller -> caller.wasReset.get()).hasSize(1);
+    }
+
+    private List<Long> queueEntries(List<String> locks) {
+        return locks.stream()
+                .flatMap(name -> peer.lock(name).info().orElseThrow().queue().stream())
+                .map(LockInfo.QueueEntry::lease)
+                .toList();
     }
 
     /** The client may no longer remove its entries, so they expire. */

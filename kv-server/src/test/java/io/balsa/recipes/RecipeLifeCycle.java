@@ -13,6 +13,7 @@ import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseLoss;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.Registration;
 import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
@@ -79,6 +80,7 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
                 case "READ_LOCK", "WRITE_LOCK" -> readWriteLock(client, recipe.equals("READ_LOCK"));
                 case "BARRIER" -> barrier(client);
                 case "LEASE" -> lease(client);
+                case "REGISTRATION" -> registration(client);
                 case "WATCH" -> watch(client);
                 case "CACHE" -> cache(client);
                 default -> throw new IllegalArgumentException(recipe);
@@ -170,6 +172,15 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
             }
         }
         renewAndLose(retry(() -> client.lease(TTL)));
+    }
+
+    private void registration(BalsaClient client) {
+        try (Registration registration = client.register(name, "up", TTL)) {
+            await("the key is written", () -> registration.isConfirmed() && peer.exists(name));
+            peer.delete(name);
+            await("the key is written again", () -> registration.isConfirmed() && peer.exists(name));
+        }
+        await("the key is removed", () -> !peer.exists(name));
     }
 
     private void watch(BalsaClient client) {

@@ -45,6 +45,10 @@ public final class RecipePeer {
         return client.put(key, "peer", CallOption.exactlyOnce()).modRevision();
     }
 
+    public void delete(String key) {
+        client.delete(key);
+    }
+
     public boolean exists(String key) {
         return client.get(key).isPresent();
     }

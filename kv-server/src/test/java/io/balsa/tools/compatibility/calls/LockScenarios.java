@@ -11,6 +11,7 @@ import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
+import io.balsa.client.Registration;
 import java.time.Duration;
 import java.util.List;
 
@@ -233,6 +234,19 @@ final class LockScenarios {
                 call("barrier", true, f -> {
                     f.client.barrier(f.absent, 1).await(WAIT);
                     return true;
+                }),
+                call("register", "up", f -> {
+                    Registration registration = f.client.register(f.absent, "up", TTL);
+                    eventually(() -> registration.isConfirmed());
+                    return f.peer.get(f.absent).orElseThrow().valueText();
+                }),
+                prepared("close-registration", true, f -> {
+                    Registration registration = f.client.register(f.absent, "up", TTL);
+                    eventually(() -> registration.isConfirmed());
+                    return unused -> {
+                        registration.close();
+                        return eventually(() -> f.peer.get(f.absent).isEmpty());
+                    };
                 }));
     }
 }

@@ -18,6 +18,7 @@ final class ScenariosTest {
     private static final Pattern LOCAL = Pattern.compile(".*\\.(toString|ttl)"
             + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
             + "|LeaderElection\\.(rejection|lastError|checkFailure)"
+            + "|Registration\\.lastError"
             + "|CachedPrefix\\.(snapshot|revision|staleFor|wasEmptied|onChange|close)");
 
     /** Overloads differ only in the types of their keys and values, so one of them suffices. */
