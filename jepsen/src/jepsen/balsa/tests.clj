@@ -115,6 +115,7 @@
    ["lock" [:pause :partition]]
    ["lease" [:pause :kill]]
    ["client-lock" [:pause :partition] {:via "proxy"}]
+   ["client-election" [:quorum]]
    ["jetcd-lock" [:pause]]])
 
 (def matrix
@@ -131,6 +132,7 @@
          ["election" [:kill :transfer]]
          ["semaphore" [:pause :partition]]
          ["read-write-lock" [:pause :partition]]
+         ["client-lock" [:quorum]]
          ["client-election" [:kill :partition]]
          ["register" [:kill :lost-responses] {:client-kind "java"}]
          ["register" [:damage :power-held]]
@@ -151,8 +153,10 @@
 
 (def recipe-matrix
   "The tests of test-recipes."
-  (for [workload recipes, via ["direct" "proxy"]]
-    [workload [:kill :pause :partition] {:via via}]))
+  (concat (for [workload recipes, via ["direct" "proxy"]]
+            [workload [:kill :pause :partition] {:via via}])
+          (for [workload (remove #{"cache"} recipes)]
+            [workload [:quorum] {:via "direct"}])))
 
 (def ^:private jar
   "The path of the server's jar."

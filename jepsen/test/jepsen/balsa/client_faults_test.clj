@@ -25,6 +25,15 @@
       :unknown "proxy" [interrupted (cut true)]
       false "direct" [interrupted [:info :hold {} {:error :killed}]])))
 
+(deftest a-run-that-loses-its-quorum-needs-a-holder-that-reports-its-loss
+  (let [check (faults/checker [[:holding :outage]] holding/effective?)
+        outage #(assoc-in (cut %) [2 :fault] [:holding :outage])]
+    (are [valid? nemesis op] (= valid? (:valid? (check {:faults {nemesis []}} (in-turn op))))
+      true :kill interrupted
+      true :quorum (outage false)
+      :unknown :quorum (outage true)
+      :unknown :quorum interrupted)))
+
 (deftest a-paused-cache-must-miss-writes-and-catch-up
   (are [expected result] (= expected (cache/effective? (assoc result :value {:fault [:following :pause]})))
     true {:missed? true, :reached true}

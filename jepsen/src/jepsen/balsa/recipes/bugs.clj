@@ -3,13 +3,15 @@
 
 (def controls
   "The controls, each as [bug workload faults options]. A control is a test that must detect a planted bug. Each of the
-  client's recipes (lock, election, semaphore, read-write lock and cache) has two controls: one uses direct connections, and
-  the other uses the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries (:never-back) are detected
+  client's recipes (lock, election, semaphore, read-write lock and cache) has a control with direct connections, and
+  one with the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries (:never-back) are detected
   only at the end of a run, so the controls for leaks have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []
     {:anomalies [:too-many-holders :ended-early], :via "proxy"}]
+   ["a holder resumes its lost lease" "client-lock" [:quorum]
+    {:anomalies [:revived]}]
    ["leadership is released while its task still runs" "client-election" []
     {:anomalies [:ended-early]}]
    ["a deposed leader's work is not interrupted" "client-election" []
@@ -34,6 +36,9 @@
    ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
    [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]
     ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
+
+   "a holder resumes its lost lease"
+   [["client/RenewingLease.java" "resumer = isAlive ? null : resumer;" ""]]
 
    "a deposed leader's work is not interrupted"
    [["client/LeaderElection.java" "lease.interruptOnLoss(thread);" ""]]

@@ -16,9 +16,14 @@
 
 (defn possible
   "Returns the subset of the faults that the test can inject. The kinds :cut and :drop disconnect an application at its load
-  balancer, so they require --via proxy."
-  [{:keys [via]} faults]
-  (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
+  balancer, so they require --via proxy. The kind :outage waits for the servers to lose their quorum, so it requires that
+  nemesis."
+  [{:keys [via], server-faults :faults} faults]
+  (filterv #(case (second %)
+              (:cut :drop) (= "proxy" via)
+              :outage (contains? server-faults :quorum)
+              true)
+           faults))
 
 (defn schedule
   "Returns a schedule that cycles through the faults, one at a time. `effective?` takes a completed operation, and returns

@@ -23,13 +23,17 @@
 (def ^:private poll-ms 200)
 (def ^:private long-wait-ms 60000)
 
+(def ^:private outage-wait-ms
+  "How long a holder waits for an outage to begin. The nemesis starts none while the other clients are blocked for long."
+  6000)
+
 (def ^:private brief-faults
   "The application faults that are added to randomly chosen operations; see jepsen.balsa.recipes.faults."
   [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
 
 (def ^:private slow-faults
   "The application faults that can block the other clients until a lease expires. They are therefore injected one at a time."
-  [[:holding :pause] [:holding :cut] [:holding :close]])
+  [[:holding :outage] [:holding :pause] [:holding :cut] [:holding :close]])
 
 (def ^:private later-faults
   "The faults that are injected after those in slow-faults, if the run is long enough."
@@ -104,13 +108,30 @@
                       (Thread/sleep (long poll-ms))
                       write))))
 
+(defn- writes-through-outage!
+  "Tells the holder to write repeatedly, until it reports its grant as lost or outage-wait-ms has elapsed. After a loss, the
+  holder continues until the servers have responded for about a TTL. They keep its lease through an outage, so that is when a
+  client could wrongly resume it. Returns the results of the writes."
+  [{:keys [ttl-ms]} app]
+  (let [begin (history/now)]
+    (loop [writes [@(start-write! app)]]
+      (let [after-loss (drop-while :alive? writes)
+            asked-ms (quot (- (:asked (peek writes)) begin) 1000000)]
+        (if (if (seq after-loss)
+              (or (<= ttl-ms (* poll-ms (count (filter #(= :ok (:type %)) after-loss)))) (< long-wait-ms asked-ms))
+              (< outage-wait-ms asked-ms))
+          writes
+          (do (Thread/sleep (long poll-ms))
+              (recur (conj writes @(start-write! app)))))))))
+
 (defn- use!
   "Tells the holder to write twice and then release its grant. Injects a [:holding …] fault, if the operation has one; a
-  killed holder stops after the first write. Returns the grant with its :writes and release time (:gave)."
+  killed holder stops after the first write, and one that waits for an outage writes more often. Returns the grant with its :writes and release time (:gave)."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
-        stay? (contains? #{:pause :cut :drop} kind)
+        stay? (contains? #{:pause :cut :drop :outage} kind)
         before @(start-write! app)
+        during (when (= :outage kind) (writes-through-outage! recipe app))
         after (case kind
                 :kill (do (host/kill! host) nil)
                 :close (do (program/ask! app [:close]) @(start-write! app))
@@ -118,7 +139,9 @@
                 (do (Thread/sleep (long (or work-ms 0))) @(start-write! app)))
         gave (history/now)
         released (when after (program/ask! app [:release {:interrupt? (= :interrupt kind), :stay? stay?}]))
-        later (remove nil? [after (some-> (:last-write released) (assoc :asked gave :answered (history/now)))])]
+        later (->> [after (some-> (:last-write released) (assoc :asked gave :answered (history/now)))]
+                   (remove nil?)
+                   (concat during))]
     (assoc grant
            :gave gave
            :stay? stay?
@@ -127,8 +150,8 @@
 
 (defn- hold!
   "Acquires, uses and releases a grant. Returns the completed operation. If the application was paused or disconnected while
-  holding the grant, it then tries to acquire a second grant. That attempt is recorded as :again. In an election, the holder
-  remains a candidate between the two grants."
+  holding the grant, or has waited for an outage, it then tries to acquire a second grant. That attempt is recorded as :again.
+  In an election, the holder remains a candidate between the two grants."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)
@@ -169,18 +192,18 @@
     :holding (and (:alive? (first writes))
                   (case kind
                     :pause (and (some exclusion/rejected? writes) (= :ok (:type again)))
-                    (:cut :drop) (and (not-every? :alive? writes) (= :ok (:type again)))
+                    (:cut :drop :outage) (and (not-every? :alive? writes) (= :ok (:type again)))
                     true))))
 
 (defn- generator
   "Generates acquisitions and, less often, reads of the current grants. Some acquisitions have a short timeout, or a fault
-  from brief-faults."
-  [_test _ctx]
+  from brief-faults. If the servers lose their quorum, most waiters outlast that outage, so that they resume their leases."
+  [test _ctx]
   (if (zero? (random/below 3))
     {:f :look, :value nil}
     {:f :hold
      :value {:replaceable? true
-             :wait-ms (random/one-of [0 30 5000 5000 5000 5000])
+             :wait-ms (random/one-of (into [0 30 5000] (repeat 3 (if (:quorum (:faults test)) 30000 5000))))
              :work-ms (random/one-of [0 0 20 100])
              :fault (when (zero? (random/below 3)) (random/one-of brief-faults))
              :after-ms (random/one-of [0 2 10 40])}}))
