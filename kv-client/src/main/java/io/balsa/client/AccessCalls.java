@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.AccessResponses;
+import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
@@ -93,7 +94,7 @@ final class AccessCalls {
                 path,
                 body,
                 options,
-                reply -> AccessResponses.one(reply, AccessResponses::role));
+                reply -> AccessResponses.role(JsonFields.of(reply)));
     }
 
     static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
@@ -107,7 +108,7 @@ final class AccessCalls {
                 path,
                 body,
                 options,
-                reply -> AccessResponses.one(reply, AccessResponses::user));
+                reply -> AccessResponses.user(JsonFields.of(reply)));
     }
 
     static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {

@@ -1,10 +1,8 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.AccessResponses;
 import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
@@ -28,8 +26,7 @@ final class LeaseCalls {
     /** A lease that the servers have just granted or renewed for its full TTL. */
     record Granted(long id, Duration ttl) {
         static Granted read(HttpTransport.Reply reply) throws IOException {
-            NumberFields numbers = new NumberFields();
-            Responses.object(reply, numbers);
+            NumberFields numbers = NumberFields.of(reply);
             // The client counts from its request, so the reduced ttlMillis of a late response would count the delay
             // twice.
             long millis = numbers.orElse("grantedTtlMillis", numbers.need("ttlMillis"));
@@ -101,21 +98,12 @@ final class LeaseCalls {
         RequestTarget target = RequestTarget.path("/v1/leases/" + Lifetime.checked(lease))
                 .with(options.consistency())
                 .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("leaseInfo", name(lease), target, LeaseCalls::info), options);
+        return new Calls.Call<>(Operation.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply))), options);
     }
 
-    private static LeaseInfo info(HttpTransport.Reply reply) throws IOException {
-        NumberFields numbers = new NumberFields();
-        Responses.object(reply, numbers);
-        return infoOf(numbers);
-    }
-
-    private static LeaseInfo infoOf(NumberFields numbers) throws IOException {
+    private static LeaseInfo info(JsonFields lease) throws IOException {
         return new LeaseInfo(
-                numbers.need("lease"),
-                Duration.ofMillis(numbers.need("ttlMillis")),
-                Duration.ofMillis(numbers.need("remainingMillis")),
-                numbers.need("keys"));
+                lease.number("lease"), lease.millis("ttlMillis"), lease.millis("remainingMillis"), lease.number("keys"));
     }
 
     static Calls.Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
@@ -128,33 +116,12 @@ final class LeaseCalls {
     }
 
     private static LeasePage page(HttpTransport.Reply reply) throws IOException {
-        Fields page = new Fields();
-        Responses.object(reply, page);
-        return new LeasePage(AccessResponses.items(reply, LeaseCalls::item), page.texts.get("cursor"));
+        JsonFields page = JsonFields.of(reply).require("items");
+        return new LeasePage(page.objects("items", LeaseCalls::item), page.textOrNull("cursor"));
     }
 
-    private static LeasePage.Item item(JsonParser json) throws IOException {
-        Fields item = new Fields();
-        Responses.object(json, item);
-        return new LeasePage.Item(infoOf(item.numbers), item.texts.get("owner"), item.texts.get("lock"), item.waiting);
-    }
-
-    /** Collects the fields of a JSON object in a lease listing. */
-    private static final class Fields implements Responses.FieldReader {
-        private final Map<String, String> texts = new HashMap<>();
-        private final NumberFields numbers = new NumberFields();
-        private boolean waiting;
-
-        @Override
-        public void read(String name, JsonParser json) throws IOException {
-            if (json.currentToken() == JsonToken.VALUE_STRING) {
-                texts.put(name, json.getText());
-            } else if (name.equals("waiting")) {
-                waiting = json.currentToken() == JsonToken.VALUE_TRUE;
-            } else {
-                numbers.read(name, json);
-            }
-        }
+    private static LeasePage.Item item(JsonFields item) throws IOException {
+        return new LeasePage.Item(info(item), item.textOrNull("owner"), item.textOrNull("lock"), item.flag("waiting"));
     }
 
     private static CallOptions withIdempotencyKey(CallOptions given) {

@@ -1,13 +1,13 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.LockResponses;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
@@ -37,19 +37,11 @@ final class LockCalls {
      */
     record LockResponse(String name, LeaseCalls.Granted lease, boolean holds) {
         static LockResponse read(HttpTransport.Reply reply) throws IOException {
-            NumberFields numbers = new NumberFields();
-            StringBuilder name = new StringBuilder();
-            Responses.object(reply, (field, json) -> {
-                if (field.equals("name")) {
-                    name.append(json.getText());
-                } else {
-                    numbers.read(field, json);
-                }
-            });
+            JsonFields fields = JsonFields.of(reply);
             boolean holds = reply.status() == 201;
-            Duration ttl = Duration.ofMillis(numbers.need("ttlMillis"));
-            return new LockResponse(
-                    name.toString(), new LeaseCalls.Granted(numbers.need(holds ? "fence" : "lease"), ttl), holds);
+            Duration ttl = fields.millis("ttlMillis");
+            long lease = fields.number(holds ? "fence" : "lease");
+            return new LockResponse(fields.text("name", ""), new LeaseCalls.Granted(lease, ttl), holds);
         }
     }
 
@@ -135,11 +127,7 @@ final class LockCalls {
                                 Precondition.NONE.headers(options.idempotencyKey()),
                                 HttpTransport.Request.NO_BODY),
                         null,
-                        reply -> {
-                            NumberFields numbers = new NumberFields();
-                            Responses.object(reply, numbers);
-                            return numbers.need("fence");
-                        }),
+                        reply -> NumberFields.of(reply).need("fence")),
                 options);
     }
 
@@ -193,7 +181,7 @@ final class LockCalls {
     }
 
     private static LockInfo lock(String name, HttpTransport.Reply reply) throws IOException {
-        LockInfo lock = LockResponses.lock(reply);
+        LockInfo lock = LockResponses.lock(JsonFields.of(reply));
         if (!lock.holder().name().equals(name)) {
             throw renamed(lock.holder().name());
         }

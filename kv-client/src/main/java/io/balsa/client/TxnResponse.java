@@ -25,16 +25,14 @@ final class TxnResponse implements Responses.FieldReader {
     static TxnResult read(HttpTransport.Reply reply, Txn txn) throws IOException {
         TxnResponse head = new TxnResponse();
         Responses.object(reply, head);
-        if (head.succeeded == null) {
-            throw new IOException("the response is missing the field \"succeeded\"");
-        }
-        List<TxnOperation> operations = head.succeeded ? txn.then : txn.otherwise;
+        boolean succeeded = Responses.need("succeeded", head.succeeded);
+        List<TxnOperation> operations = succeeded ? txn.then : txn.otherwise;
         List<Object> results = results(reply, operations);
         if (results.size() != operations.size()) {
             throw new IOException(
                     "the response has " + results.size() + " results for " + operations.size() + " operations");
         }
-        return new TxnResult(head.succeeded, head.numbers.need("revision"), operations, results);
+        return new TxnResult(succeeded, head.numbers.need("revision"), operations, results);
     }
 
     @Override

@@ -17,9 +17,8 @@ import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Parses responses about roles, users and tokens. */
@@ -27,78 +26,55 @@ public final class AccessResponses {
     private AccessResponses() {}
 
     public static AccessStatus status(HttpTransport.Reply reply) throws IOException {
-        Fields status = one(reply, Fields::read);
-        return new AccessStatus(need("enabled", status.enabled), status.user, status.roles);
+        JsonFields status = JsonFields.of(reply).require("enabled");
+        return new AccessStatus(status.flag("enabled"), status.stringOrNull("user"), strings(status, "roles"));
     }
 
     /** Parses the response to enabling authentication. Returns the operator's token, or empty if already enabled. */
     public static Optional<NewToken> enabled(HttpTransport.Reply reply) throws IOException {
-        Fields response = one(reply, Fields::read);
-        return response.token == null
-                ? Optional.empty()
-                : Optional.of(new NewToken(need("user", response.user), response.id, response.token));
+        JsonFields fields = JsonFields.of(reply);
+        return fields.has("token")
+                ? Optional.of(new NewToken(string(fields, "user"), fields.stringOrNull("id"), string(fields, "token")))
+                : Optional.empty();
     }
 
     public static NewToken token(HttpTransport.Reply reply, String user) throws IOException {
-        Fields response = one(reply, Fields::read);
-        return new NewToken(user, need("id", response.id), need("token", response.token));
+        JsonFields fields = JsonFields.of(reply);
+        return new NewToken(user, string(fields, "id"), string(fields, "token"));
     }
 
-    public static TokenInfo tokenInfo(JsonParser json) throws IOException {
-        Fields token = Fields.read(json);
-        return new TokenInfo(need("id", token.id), token.label, token.created, token.expires);
+    public static TokenInfo tokenInfo(JsonFields token) throws IOException {
+        String label = Objects.requireNonNullElse(token.stringOrNull("label"), "");
+        return new TokenInfo(string(token, "id"), label, instant(token, "created"), instant(token, "expires"));
     }
 
-    private static Instant instant(JsonParser json) throws IOException {
+    private static @Nullable Instant instant(JsonFields fields, String name) throws IOException {
         try {
-            return Instant.parse(text(json));
+            return fields.has(name) ? Instant.parse(string(fields, name)) : null;
         } catch (DateTimeParseException malformed) {
             throw new IOException("expected a date and time", malformed);
         }
     }
 
-    public static User user(JsonParser json) throws IOException {
-        Fields user = Fields.read(json);
-        return new User(need("name", user.name), user.roles, user.tokens);
+    public static User user(JsonFields user) throws IOException {
+        return new User(string(user, "name"), strings(user, "roles"), strings(user, "tokens"));
     }
 
-    public static Role role(JsonParser json) throws IOException {
-        Fields role = Fields.read(json);
-        return new Role(need("name", role.name), role.grants, role.cluster);
+    public static Role role(JsonFields role) throws IOException {
+        ClusterRight cluster = role.has("cluster") ? constant(ClusterRight.class, string(role, "cluster")) : ClusterRight.NONE;
+        return new Role(string(role, "name"), role.objects("grants", AccessResponses::grant), cluster);
     }
 
-    private static Role.Grant grant(JsonParser json) throws IOException {
-        Fields grant = Fields.read(json);
-        if (grant.rights.isEmpty()) {
+    private static Role.Grant grant(JsonFields grant) throws IOException {
+        List<Right> rights = grant.array("rights", json -> constant(Right.class, string(json)));
+        if (rights.isEmpty()) {
             throw new IOException("a grant has no permissions");
         }
-        return new Role.Grant(need("prefix", grant.prefix), grant.rights);
+        return new Role.Grant(string(grant, "prefix"), EnumSet.copyOf(rights));
     }
 
-    public static <T> T one(HttpTransport.Reply reply, Responses.ItemReader<T> reader) throws IOException {
-        try (JsonParser json = Responses.parser(reply.body())) {
-            json.nextToken();
-            return reader.read(json);
-        }
-    }
-
-    public static <T> List<T> items(HttpTransport.Reply reply, Responses.ItemReader<T> reader) throws IOException {
-        AtomicReference<@Nullable List<T>> items = new AtomicReference<>();
-        Responses.object(reply, (name, json) -> {
-            if (name.equals("items")) {
-                items.set(Responses.array(json, reader));
-            } else {
-                json.skipChildren();
-            }
-        });
-        return List.copyOf(need("items", items.get()));
-    }
-
-    private static <T> T need(String name, @Nullable T value) throws IOException {
-        if (value == null) {
-            throw new IOException("the response is missing the field \"" + name + "\"");
-        }
-        return value;
+    public static <T> List<T> items(HttpTransport.Reply reply, JsonFields.Decoder<T> item) throws IOException {
+        return List.copyOf(JsonFields.of(reply).require("items").objects("items", item));
     }
 
     /**
@@ -114,58 +90,18 @@ public final class AccessResponses {
         throw new IOException("this client version does not support the permission '" + OneLine.of(word) + "'");
     }
 
-    private static String text(JsonParser json) throws IOException {
-        if (json.currentToken() != JsonToken.VALUE_STRING) {
-            throw new IOException("expected a JSON string, found " + json.currentToken());
-        }
-        return json.getText();
+    private static String string(JsonFields fields, String name) throws IOException {
+        return Responses.need(name, fields.stringOrNull(name));
     }
 
-    /** Collects the fields of any role, user, token or status object. */
-    private static final class Fields implements Responses.FieldReader {
-        private final Set<Right> rights = EnumSet.noneOf(Right.class);
-        private @Nullable Boolean enabled;
-        private @Nullable String name;
-        private @Nullable String user;
-        private @Nullable String id;
-        private @Nullable String token;
-        private @Nullable String prefix;
-        private String label = "";
-        private @Nullable Instant created;
-        private @Nullable Instant expires;
-        private List<String> roles = List.of();
-        private List<String> tokens = List.of();
-        private List<Role.Grant> grants = List.of();
-        private ClusterRight cluster = ClusterRight.NONE;
+    private static List<String> strings(JsonFields fields, String name) throws IOException {
+        return fields.array(name, AccessResponses::string);
+    }
 
-        static Fields read(JsonParser json) throws IOException {
-            Fields members = new Fields();
-            Responses.object(json, members);
-            return members;
+    private static String string(JsonParser json) throws IOException {
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw Responses.unexpected("string", json.currentToken());
         }
-
-        @Override
-        public void read(String member, JsonParser json) throws IOException {
-            if (json.currentToken() == JsonToken.VALUE_NULL) {
-                return;
-            }
-            switch (member) {
-                case "enabled" -> enabled = json.getBooleanValue();
-                case "name" -> name = text(json);
-                case "user" -> user = text(json);
-                case "id" -> id = text(json);
-                case "token" -> token = text(json);
-                case "label" -> label = text(json);
-                case "created" -> created = instant(json);
-                case "expires" -> expires = instant(json);
-                case "prefix" -> prefix = text(json);
-                case "roles" -> roles = Responses.array(json, AccessResponses::text);
-                case "tokens" -> tokens = Responses.array(json, AccessResponses::text);
-                case "grants" -> grants = Responses.array(json, AccessResponses::grant);
-                case "cluster" -> cluster = constant(ClusterRight.class, text(json));
-                case "rights" -> rights.addAll(Responses.array(json, right -> constant(Right.class, text(right))));
-                default -> json.skipChildren();
-            }
-        }
+        return json.getText();
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,31 +19,24 @@ public final class HistoryResponses {
     private HistoryResponses() {}
 
     public static HistoryStatus status(HttpTransport.Reply reply) throws IOException {
-        StatusReader reader = new StatusReader();
-        Responses.object(reply, reader);
-        if (reader.enabled == null) {
-            throw new IOException("the response is missing the field \"enabled\"");
-        }
-        NumberFields numbers = reader.numbers;
-        long revision = numbers.need("revision");
-        if (!reader.enabled) {
+        JsonFields status = JsonFields.of(reply).require("enabled");
+        long revision = status.number("revision");
+        if (!status.flag("enabled")) {
             return new HistoryStatus(false, revision, revision, null, 0, 0, Duration.ZERO);
         }
-        long age = numbers.orElse("oldestAgeMillis", -1);
+        long age = status.number("oldestAgeMillis", -1);
         return new HistoryStatus(
                 true,
                 revision,
-                numbers.need("oldest"),
+                status.number("oldest"),
                 age < 0 ? null : Duration.ofMillis(age),
-                numbers.need("bytes"),
-                numbers.need("maxBytes"),
-                Duration.ofMillis(numbers.need("maxAgeMillis")));
+                status.number("bytes"),
+                status.number("maxBytes"),
+                status.millis("maxAgeMillis"));
     }
 
     public static long revision(HttpTransport.Reply reply) throws IOException {
-        NumberFields numbers = new NumberFields();
-        Responses.object(reply, numbers);
-        return numbers.need("revision");
+        return NumberFields.of(reply).need("revision");
     }
 
     public static Optional<Instant> time(HttpTransport.Reply reply) throws IOException {
@@ -67,12 +59,9 @@ public final class HistoryResponses {
     }
 
     public static TimedVersionPage timedVersions(HttpTransport.Reply reply) throws IOException {
-        PageReader page = new PageReader();
+        Responses.PageReader<TimedVersion> page = new Responses.PageReader<>(HistoryResponses::version);
         Responses.object(reply, page);
-        if (page.more && page.cursor == null) {
-            throw new IOException("the response indicates more pages but has no cursor");
-        }
-        return new TimedVersionPage(page.items, page.more ? page.cursor : null, page.numbers.need("oldest"));
+        return new TimedVersionPage(page.items, page.cursor(), page.numbers.need("oldest"));
     }
 
     private static TimedVersion version(JsonParser json) throws IOException {
@@ -85,37 +74,6 @@ public final class HistoryResponses {
             default -> throw new IOException("a version has the unknown type '" + version.type + "'");
         };
         return new TimedVersion(change, version.time);
-    }
-
-    private static final class StatusReader implements Responses.FieldReader {
-        private final NumberFields numbers = new NumberFields();
-        private @Nullable Boolean enabled;
-
-        @Override
-        public void read(String name, JsonParser json) throws IOException {
-            if (name.equals("enabled")) {
-                enabled = json.getBooleanValue();
-            } else {
-                numbers.read(name, json);
-            }
-        }
-    }
-
-    private static final class PageReader implements Responses.FieldReader {
-        private final NumberFields numbers = new NumberFields();
-        private List<TimedVersion> items = List.of();
-        private boolean more;
-        private @Nullable String cursor;
-
-        @Override
-        public void read(String name, JsonParser json) throws IOException {
-            switch (name) {
-                case "items" -> items = Responses.array(json, HistoryResponses::version);
-                case "more" -> more = json.getBooleanValue();
-                case "cursor" -> cursor = json.getValueAsString();
-                default -> numbers.read(name, json);
-            }
-        }
     }
 
     private static final class VersionReader implements Responses.FieldReader {

@@ -2,6 +2,7 @@ package io.balsa.client.internal.protocol;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,6 +10,12 @@ import java.util.Map;
 /** Collects the integer fields of a JSON object and skips the others. */
 public final class NumberFields implements Responses.FieldReader {
     private final Map<String, Long> byName = new HashMap<>();
+
+    public static NumberFields of(HttpTransport.Reply reply) throws IOException {
+        NumberFields numbers = new NumberFields();
+        Responses.object(reply, numbers);
+        return numbers;
+    }
 
     @Override
     public void read(String name, JsonParser json) throws IOException {
@@ -20,11 +27,7 @@ public final class NumberFields implements Responses.FieldReader {
     }
 
     public long need(String name) throws IOException {
-        Long number = byName.get(name);
-        if (number == null) {
-            throw new IOException("the response is missing the field \"" + name + "\"");
-        }
-        return number;
+        return Responses.need(name, byName.get(name));
     }
 
     public long orElse(String name, long absent) {

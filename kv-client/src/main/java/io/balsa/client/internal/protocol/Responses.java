@@ -45,6 +45,26 @@ public final class Responses {
         return JSON.createParser(body);
     }
 
+    /** Returns a parser that begins at a token's byte offset, which is negative unless the body is UTF-8. */
+    static JsonParser parser(byte[] body, int offset) throws IOException {
+        if (offset < 0) {
+            throw new IOException("the response is not valid UTF-8");
+        }
+        return JSON.createParser(body, offset, body.length - offset);
+    }
+
+    /** Returns the value of a required field, or throws IOException if it is null. */
+    public static <T> T need(String name, @Nullable T value) throws IOException {
+        if (value == null) {
+            throw new IOException("the response is missing the field \"" + name + "\"");
+        }
+        return value;
+    }
+
+    static IOException unexpected(String type, @Nullable JsonToken found) {
+        return new IOException("expected a JSON " + type + ", found " + found);
+    }
+
     /** Returns whether the body starts with a JSON object, as a Balsa server's responses do. */
     public static boolean isJson(HttpTransport.Reply reply) {
         try (JsonParser json = parser(reply.body())) {
@@ -65,8 +85,7 @@ public final class Responses {
     }
 
     public static PutResult put(HttpTransport.Reply reply) throws IOException {
-        NumberFields numbers = new NumberFields();
-        object(reply, numbers);
+        NumberFields numbers = NumberFields.of(reply);
         return new PutResult(
                 reply.status() == 201,
                 numbers.need("version"),
@@ -82,31 +101,18 @@ public final class Responses {
     }
 
     public static long deleted(HttpTransport.Reply reply) throws IOException {
-        NumberFields numbers = new NumberFields();
-        object(reply, numbers);
-        return numbers.need("deleted");
+        return NumberFields.of(reply).need("deleted");
     }
 
     public static KeyCount count(HttpTransport.Reply reply) throws IOException {
-        NumberFields numbers = new NumberFields();
-        boolean[] capped = new boolean[1];
-        object(reply, (name, json) -> {
-            if (name.equals("capped")) {
-                capped[0] = json.getBooleanValue();
-            } else {
-                numbers.read(name, json);
-            }
-        });
-        return new KeyCount(numbers.need("count"), capped[0]);
+        JsonFields fields = JsonFields.of(reply);
+        return new KeyCount(fields.number("count"), fields.flag("capped"));
     }
 
     public static Page page(HttpTransport.Reply reply) throws IOException {
-        PageReader page = new PageReader();
+        PageReader<KeyValue> page = new PageReader<>(Responses::keyValue);
         object(reply, page);
-        if (page.more && page.cursor == null) {
-            throw new IOException("the response indicates more pages but has no cursor");
-        }
-        return new Page(page.items, page.more ? page.cursor : null);
+        return new Page(page.items, page.cursor());
     }
 
     public static void object(HttpTransport.Reply reply, FieldReader members) throws IOException {
@@ -119,7 +125,7 @@ public final class Responses {
     /** Reads the object that starts at the current token, and leaves the parser at its closing token. */
     public static void object(JsonParser json, FieldReader members) throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw new IOException("expected a JSON object, found " + json.currentToken());
+            throw unexpected("object", json.currentToken());
         }
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
@@ -131,7 +137,7 @@ public final class Responses {
     /** Reads the array that starts at the current token. */
     public static <T> List<T> array(JsonParser json, ItemReader<T> item) throws IOException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw new IOException("expected a JSON array, found " + json.currentToken());
+            throw unexpected("array", json.currentToken());
         }
         List<T> items = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -206,19 +212,35 @@ public final class Responses {
         }
     }
 
-    private static final class PageReader implements FieldReader {
-        private List<KeyValue> items = List.of();
+    /** Collects a page of a listing in one pass. */
+    static final class PageReader<T> implements FieldReader {
+        final NumberFields numbers = new NumberFields();
+        List<T> items = List.of();
+        private final ItemReader<T> item;
         private boolean more;
         private @Nullable String cursor;
+
+        PageReader(ItemReader<T> item) {
+            this.item = item;
+        }
 
         @Override
         public void read(String name, JsonParser json) throws IOException {
             switch (name) {
-                case "items" -> items = array(json, Responses::keyValue);
+                case "items" -> items = array(json, item);
                 case "more" -> more = json.getBooleanValue();
                 case "cursor" -> cursor = json.getValueAsString();
-                default -> json.skipChildren();
+                default -> numbers.read(name, json);
             }
+        }
+
+        /** Returns the cursor of the next page, or null if this is the last one. */
+        @Nullable
+        String cursor() throws IOException {
+            if (more && cursor == null) {
+                throw new IOException("the response indicates more pages but has no cursor");
+            }
+            return more ? cursor : null;
         }
     }
 }
