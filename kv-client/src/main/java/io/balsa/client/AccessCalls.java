@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.AccessResponses;
 import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
@@ -13,7 +12,6 @@ import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -22,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds the calls for roles, users and tokens. */
 final class AccessCalls {
     private static final String ACCESS = "/v1/access";
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-    private static final byte[] NO_BYTES = new byte[0];
     /** Valid names and IDs. A token secret would match too, so {@link #check} rejects secrets separately. */
     private static final Pattern NAME = Pattern.compile("(?! )[A-Za-z0-9._@: -]{1,64}(?<! )");
 
@@ -33,14 +29,8 @@ final class AccessCalls {
     private AccessCalls() {}
 
     static Calls.Call<Optional<NewToken>> enable(CallOptions options) {
-        return change(
-                "enable access control",
-                null,
-                "PUT",
-                ACCESS,
-                JsonBytes.ascii("{\"enabled\":true}"),
-                options,
-                AccessResponses::enabled);
+        byte[] body = JsonBytes.ascii("{\"enabled\":true}");
+        return change("enable access control", null, "PUT", ACCESS, body, options, AccessResponses::enabled);
     }
 
     static Calls.Call<AccessStatus> disable(CallOptions options) {
@@ -49,30 +39,20 @@ final class AccessCalls {
     }
 
     static Calls.Call<AccessStatus> status(CallOptions options) {
-        return read("access", RequestTarget.path(ACCESS), options, AccessResponses::status);
+        return new Calls.Call<>(Operation.read("access", RequestTarget.path(ACCESS), AccessResponses::status), options);
     }
 
     static Calls.Call<List<Role>> roles(CallOptions options) {
-        return read(
-                "roles",
-                list("/v1/roles", options),
-                options,
-                reply -> AccessResponses.items(reply, AccessResponses::role));
+        return list("roles", "/v1/roles", AccessResponses::role, options);
     }
 
     static Calls.Call<List<User>> users(CallOptions options) {
-        return read(
-                "users",
-                list("/v1/users", options),
-                options,
-                reply -> AccessResponses.items(reply, AccessResponses::user));
+        return list("users", "/v1/users", AccessResponses::user, options);
     }
 
     static Calls.Call<Role> putRole(Role role, CallOptions options) {
-        String path = path(
-                "role",
-                "/v1/roles/",
-                Objects.requireNonNull(role, "role is null").name());
+        String name = Objects.requireNonNull(role, "role is null").name();
+        String path = path("role", "/v1/roles/", name);
         JsonBytes json = new JsonBytes(256).raw("{\"grants\":[");
         String comma = "";
         for (Role.Grant grant : role.grants()) {
@@ -87,14 +67,7 @@ final class AccessCalls {
         }
         String cluster = role.cluster() == ClusterRight.NONE ? "null" : '"' + apiName(role.cluster()) + '"';
         byte[] body = json.raw("],\"cluster\":" + cluster + "}").toBytes();
-        return change(
-                "put role",
-                role.name(),
-                "PUT",
-                path,
-                body,
-                options,
-                reply -> AccessResponses.role(JsonFields.of(reply)));
+        return change("put role", name, "PUT", path, body, options, reply -> AccessResponses.role(JsonFields.of(reply)));
     }
 
     static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
@@ -117,34 +90,22 @@ final class AccessCalls {
         json.text(Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"), Integer.MAX_VALUE);
         json.raw(ttl == null ? "}" : ",\"ttl\":\"" + Lifetime.text(ttl) + "\"}");
         boolean isPlain = label.isEmpty() && ttl == null; // Older servers accept no body.
-        return change(
-                "new token",
-                user,
-                "POST",
-                path,
-                isPlain ? NO_BYTES : json.toBytes(),
-                options,
-                reply -> AccessResponses.token(reply, user));
+        byte[] body = isPlain ? UnbatchedCalls.NO_BODY : json.toBytes();
+        return change("new token", user, "POST", path, body, options, reply -> AccessResponses.token(reply, user));
     }
 
     static Calls.Call<List<TokenInfo>> tokens(String user, CallOptions options) {
-        RequestTarget target = list(path("user", "/v1/users/", user) + "/tokens", options);
-        return read("tokens", target, options, reply -> AccessResponses.items(reply, AccessResponses::tokenInfo));
+        return list("tokens", path("user", "/v1/users/", user) + "/tokens", AccessResponses::tokenInfo, options);
     }
 
     /** Builds a delete call. {@code what} is "role", "user" or "token", for error messages. */
     static Calls.Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
-        return change("delete " + what, name, "DELETE", path, NO_BYTES, options, reply -> Responses.deleted(reply) > 0);
+        return change("delete " + what, name, "DELETE", path, UnbatchedCalls.NO_BODY, options, reply -> Responses.deleted(reply) > 0);
     }
 
-    private static RequestTarget list(String path, CallOptions options) {
-        return RequestTarget.path(path).with(options.consistency()).withTimeout(options.deadline());
-    }
-
-    private static <T> Calls.Call<T> read(
-            String verb, RequestTarget target, CallOptions options, Operation.Decoder<T> decoder) {
-        return new Calls.Call<>(Operation.read(verb, target, decoder), options);
+    private static <T> Calls.Call<List<T>> list(String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
+        return UnbatchedCalls.read(verb, null, RequestTarget.path(path), reply -> AccessResponses.items(reply, item), options);
     }
 
     private static <T> Calls.Call<T> change(
@@ -155,18 +116,8 @@ final class AccessCalls {
             byte[] body,
             CallOptions options,
             Operation.Decoder<T> decoder) {
-        String target = RequestTarget.path(path).withTimeout(options.deadline()).toString();
-        Map<String, String> headers = body.length == 0 ? Map.of() : JSON;
-        return new Calls.Call<>(
-                new Operation<>(
-                        verb,
-                        name == null ? null : Key.of(name),
-                        false,
-                        false,
-                        () -> new HttpTransport.Request(method, target, headers, () -> body),
-                        null,
-                        decoder),
-                options.withoutIdempotencyKey());
+        Key key = name == null ? null : Key.of(name);
+        return UnbatchedCalls.write(verb, key, method, RequestTarget.path(path), body, decoder, options.withoutIdempotencyKey());
     }
 
     private static String path(String what, String parent, String name) {

@@ -70,6 +70,11 @@ record CallOptions(
                 allowsSession && !hasOwnKey);
     }
 
+    /** Returns options that have an idempotency key: the caller's, or else a random one. */
+    CallOptions withIdempotencyKey() {
+        return idempotencyKey == null ? with(CallOption.exactlyOnce()) : this;
+    }
+
     /** Returns the options for a write whose route takes no idempotency key, so that it is not retried as if it did. */
     CallOptions withoutIdempotencyKey() {
         return new CallOptions(deadline, consistency, null, lifetime, fence, newestRevision, false);

@@ -55,22 +55,12 @@ final class KeyCalls {
             Operation.Decoder<Optional<KeyValue>> decoder,
             CallOptions options) {
         BatchEntry.Queue queue = BatchEntry.Queue.ofReads(options.consistency());
-        return new Calls.Call<>(
-                new Operation<>(
-                        verb,
-                        key,
-                        true,
-                        true,
-                        () -> {
-                            RequestTarget target = RequestTarget.key(key)
-                                    .with(options.consistency())
-                                    .withTimeout(options.deadline());
-                            return new HttpTransport.Request(
-                                    "GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
-                        },
-                        batchEntry(queue, "get", key, null, condition, options),
-                        decoder),
-                options);
+        BatchEntry entry = batchEntry(queue, "get", key, null, condition, options);
+        Supplier<HttpTransport.Request> request = () -> {
+            RequestTarget target = RequestTarget.key(key).with(options.consistency()).withTimeout(options.deadline());
+            return new HttpTransport.Request("GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
+        };
+        return new Calls.Call<>(new Operation<>(verb, key, true, true, request, entry, decoder), options);
     }
 
     static Calls.Call<PutResult> put(String verb, Key key, byte[] body, Precondition condition, CallOptions options) {
@@ -98,18 +88,9 @@ final class KeyCalls {
 
     static Calls.Call<Long> deletePrefix(Key prefix, CallOptions options) {
         Objects.requireNonNull(prefix, "prefix is null");
-        return write(
-                "deletePrefix",
-                prefix,
-                () -> request(
-                        "DELETE",
-                        RequestTarget.path("/v1/kv").with("prefix", prefix),
-                        NO_BYTES,
-                        Precondition.NONE,
-                        options),
-                null,
-                Responses::deleted,
-                options);
+        Supplier<HttpTransport.Request> request = () ->
+                request("DELETE", RequestTarget.path("/v1/kv").with("prefix", prefix), NO_BYTES, Precondition.NONE, options);
+        return write("deletePrefix", prefix, request, null, Responses::deleted, options);
     }
 
     static Calls.Call<Page> page(ListQuery query, CallOptions options) {
@@ -122,10 +103,8 @@ final class KeyCalls {
                 .with("limit", (Object) query.pageSize())
                 .with("cursor", (Object) query.cursor())
                 .flag("keys", query.keysOnly())
-                .flag("reverse", query.reverse())
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("list", target, Responses::page), options);
+                .flag("reverse", query.reverse());
+        return UnbatchedCalls.read("list", null, target, Responses::page, options);
     }
 
     /** Fetches the first page immediately, and the others on demand. */
@@ -143,11 +122,7 @@ final class KeyCalls {
 
     /** Builds the call for a count at {@code revision}, or of the current state if that is null. */
     static Calls.Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
-        RequestTarget target = range(query, revision)
-                .flag("count", true)
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("count", target, Responses::count), options);
+        return UnbatchedCalls.read("count", null, range(query, revision).flag("count", true), Responses::count, options);
     }
 
     private static RequestTarget range(ListQuery query, @Nullable Long revision) {

@@ -6,19 +6,17 @@ import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for leases. */
 final class LeaseCalls {
-    private static final byte[] NO_BYTES = new byte[0];
+    private static final String LEASES = "/v1/leases";
     private static final int PAGE_ITEMS = 1_000;
 
     private LeaseCalls() {}
@@ -41,37 +39,22 @@ final class LeaseCalls {
     static Calls.Call<Granted> grant(Duration ttl, CallOptions given) {
         byte[] body = ("{\"ttl\":\"" + Lifetime.text(ttl) + "\"}").getBytes(StandardCharsets.US_ASCII);
         Duration inTime = ttl.dividedBy(2);
-        CallOptions options = withIdempotencyKey(
-                given.deadline().compareTo(inTime) > 0 ? given.with(CallOption.deadline(inTime)) : given);
-        String target = target("", options);
-        return new Calls.Call<>(
-                new Operation<>(
-                        "lease",
-                        null,
-                        false,
-                        false,
-                        () -> {
-                            Map<String, String> headers =
-                                    new HashMap<>(Precondition.NONE.headers(options.idempotencyKey()));
-                            headers.put("Content-Type", "application/json");
-                            return new HttpTransport.Request("POST", target, headers, () -> body);
-                        },
-                        null,
-                        Granted::read),
-                options);
+        CallOptions options = given.deadline().compareTo(inTime) > 0 ? given.with(CallOption.deadline(inTime)) : given;
+        return UnbatchedCalls.write(
+                "lease", null, "POST", RequestTarget.path(LEASES), body, Granted::read, options.withIdempotencyKey());
     }
 
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
     static Calls.Call<Granted> keepAlive(long lease, CallOptions given) {
         CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
-        String target = target("/" + Lifetime.checked(lease) + "/keepalive", options);
+        String target = target(lease, "/keepalive").withTimeout(options.deadline()).toString();
         return new Calls.Call<>(
                 new Operation<>(
                         "keepAlive",
                         name(lease),
                         true,
                         false,
-                        () -> new HttpTransport.Request("POST", target, Map.of(), () -> NO_BYTES),
+                        () -> new HttpTransport.Request("POST", target, Map.of(), () -> UnbatchedCalls.NO_BODY),
                         BatchEntry.renewal(lease, options.deadline()),
                         Granted::read),
                 options);
@@ -79,26 +62,15 @@ final class LeaseCalls {
 
     /** Builds a lease revocation, whose result is the number of deleted keys. */
     static Calls.Call<Long> revoke(long lease, CallOptions given) {
-        CallOptions options = withIdempotencyKey(given);
-        String target = target("/" + Lifetime.checked(lease), options);
-        return new Calls.Call<>(
-                new Operation<>(
-                        "endLease",
-                        name(lease),
-                        false,
-                        false,
-                        () -> new HttpTransport.Request(
-                                "DELETE", target, Precondition.NONE.headers(options.idempotencyKey()), () -> NO_BYTES),
-                        null,
-                        Responses::deleted),
-                options);
+        CallOptions options = given.withIdempotencyKey();
+        RequestTarget target = target(lease, "");
+        return UnbatchedCalls.write(
+                "endLease", name(lease), "DELETE", target, UnbatchedCalls.NO_BODY, Responses::deleted, options);
     }
 
     static Calls.Call<LeaseInfo> info(long lease, CallOptions options) {
-        RequestTarget target = RequestTarget.path("/v1/leases/" + Lifetime.checked(lease))
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply))), options);
+        RequestTarget target = target(lease, "");
+        return UnbatchedCalls.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply)), options);
     }
 
     private static LeaseInfo info(JsonFields lease) throws IOException {
@@ -107,12 +79,8 @@ final class LeaseCalls {
     }
 
     static Calls.Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
-        RequestTarget target = RequestTarget.path("/v1/leases")
-                .with("limit", PAGE_ITEMS)
-                .with("cursor", cursor)
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("listLeases", target, LeaseCalls::page), options);
+        RequestTarget target = RequestTarget.path(LEASES).with("limit", PAGE_ITEMS).with("cursor", cursor);
+        return UnbatchedCalls.read("listLeases", null, target, LeaseCalls::page, options);
     }
 
     private static LeasePage page(HttpTransport.Reply reply) throws IOException {
@@ -124,14 +92,8 @@ final class LeaseCalls {
         return new LeasePage.Item(info(item), item.textOrNull("owner"), item.textOrNull("lock"), item.flag("waiting"));
     }
 
-    private static CallOptions withIdempotencyKey(CallOptions given) {
-        return given.idempotencyKey() == null ? given.with(CallOption.exactlyOnce()) : given;
-    }
-
-    private static String target(String path, CallOptions options) {
-        return RequestTarget.path("/v1/leases" + path)
-                .withTimeout(options.deadline())
-                .toString();
+    private static RequestTarget target(long lease, String suffix) {
+        return RequestTarget.path(LEASES + "/" + Lifetime.checked(lease) + suffix);
     }
 
     private static Key name(long lease) {

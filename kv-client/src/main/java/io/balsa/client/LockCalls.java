@@ -6,16 +6,13 @@ import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.LockResponses;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,32 +60,16 @@ final class LockCalls {
         json.raw("{\"ttl\":\"" + Lifetime.text(ttl) + "\",\"value\":");
         json.text(Utf8.encode(value, "value"), Integer.MAX_VALUE);
         byte[] body = json.raw("}").toBytes();
-        String target = RequestTarget.lock(name)
-                .flag("queue", queues)
-                .withTimeout(options.deadline())
-                .toString();
-        return new Calls.Call<>(
-                new Operation<>(
-                        "lock",
-                        Key.of(name),
-                        false,
-                        false,
-                        () -> {
-                            Map<String, String> headers =
-                                    new HashMap<>(Precondition.NONE.headers(options.idempotencyKey()));
-                            headers.put("Content-Type", "application/json");
-                            return new HttpTransport.Request("POST", target, headers, () -> body);
-                        },
-                        null,
-                        reply -> {
-                            LockResponse response = LockResponse.read(reply);
-                            if (!response.name().equals(name)) {
-                                release.accept(response.lease());
-                                throw renamed(response.name());
-                            }
-                            return response;
-                        }),
-                options);
+        RequestTarget target = RequestTarget.lock(name).flag("queue", queues);
+        Operation.Decoder<LockResponse> decoder = reply -> {
+            LockResponse response = LockResponse.read(reply);
+            if (!response.name().equals(name)) {
+                release.accept(response.lease());
+                throw renamed(response.name());
+            }
+            return response;
+        };
+        return UnbatchedCalls.write("lock", Key.of(name), "POST", target, body, decoder, options);
     }
 
     /**
@@ -99,85 +80,43 @@ final class LockCalls {
         CallOptions options = given.with(
                 CallOption.consistency(Consistency.LEASE), // Routes the call to the leader.
                 CallOption.deadline(wait.plus(SLACK).multipliedBy(2)));
-        RequestTarget target = RequestTarget.lock(name)
-                .with("place", (Object) lease)
-                .with("wait", (Object) (Math.max(1, wait.toMillis()) + "ms"));
-        return new Calls.Call<>(
-                Operation.read(
-                        "lock", Key.of(name), target, reply -> lock(name, reply).holder()),
-                options);
+        RequestTarget target = RequestTarget.lock(name).with("place", lease).with("wait", Math.max(1, wait.toMillis()) + "ms");
+        return new Calls.Call<>(Operation.read("lock", Key.of(name), target, holderOf(name)), options);
     }
 
     /** Builds a request to step down. {@code options} must have an idempotency key. */
     static Calls.Call<Long> stepDown(String name, long fence, CallOptions options) {
-        String target = RequestTarget.path("/v1/step-down")
-                .with("name", (Object) name)
-                .with("fence", (Object) fence)
-                .withTimeout(options.deadline())
-                .toString();
-        return new Calls.Call<>(
-                new Operation<>(
-                        "step down",
-                        Key.of(name),
-                        false,
-                        false,
-                        () -> new HttpTransport.Request(
-                                "POST",
-                                target,
-                                Precondition.NONE.headers(options.idempotencyKey()),
-                                HttpTransport.Request.NO_BODY),
-                        null,
-                        reply -> NumberFields.of(reply).need("fence")),
-                options);
+        RequestTarget target = RequestTarget.path("/v1/step-down").with("name", name).with("fence", fence);
+        Operation.Decoder<Long> decoder = reply -> NumberFields.of(reply).need("fence");
+        return UnbatchedCalls.write("step down", Key.of(name), "POST", target, UnbatchedCalls.NO_BODY, decoder, options);
     }
 
     static Calls.Call<Holder> holder(String name, CallOptions options) {
-        RequestTarget target =
-                RequestTarget.lock(name).with(options.consistency()).withTimeout(options.deadline());
-        return new Calls.Call<>(
-                Operation.read(
-                        "holder",
-                        Key.of(name),
-                        target,
-                        reply -> lock(name, reply).holder()),
-                options);
+        return UnbatchedCalls.read("holder", Key.of(name), RequestTarget.lock(name), holderOf(name), options);
     }
 
     static Calls.Call<LockInfo> info(String name, CallOptions options) {
-        RequestTarget target = RequestTarget.lock(name)
-                .flag("queue", true)
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("lockInfo", Key.of(name), target, reply -> lock(name, reply)), options);
+        RequestTarget target = RequestTarget.lock(name).flag("queue", true);
+        return UnbatchedCalls.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
     }
 
     static Calls.Call<List<Holder>> holders(String prefix, CallOptions options) {
-        RequestTarget target = listing(prefix)
-                .with("limit", (Object) 1_000)
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(
-                Operation.read(
-                        "locks",
-                        target,
-                        reply -> LockResponses.page(reply).items().stream()
-                                .map(LockInfo::holder)
-                                .toList()),
-                options);
+        Operation.Decoder<List<Holder>> decoder = reply -> LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
+        return UnbatchedCalls.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
     }
 
     static Calls.Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {
-        RequestTarget target = listing(prefix)
-                .flag("queue", true)
-                .with("cursor", (Object) cursor)
-                .with(options.consistency())
-                .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("listLocks", target, LockResponses::page), options);
+        RequestTarget target = listing(prefix).flag("queue", true).with("cursor", cursor);
+        return UnbatchedCalls.read("listLocks", null, target, LockResponses::page, options);
     }
 
     private static RequestTarget listing(String prefix) {
         Objects.requireNonNull(prefix, "prefix is null");
         return RequestTarget.path("/v1/locks").with("prefix", (Object) (prefix.isEmpty() ? null : prefix));
+    }
+
+    private static Operation.Decoder<Holder> holderOf(String name) {
+        return reply -> lock(name, reply).holder();
     }
 
     private static LockInfo lock(String name, HttpTransport.Reply reply) throws IOException {

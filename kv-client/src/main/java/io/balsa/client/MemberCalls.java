@@ -64,16 +64,9 @@ final class MemberCalls {
             CallOptions options) {
         String full = RequestTarget.path(path).withTimeout(options.deadline()).toString();
         Map<String, String> headers = revision == null ? Map.of() : Map.of("If-Match", "\"" + revision + "\"");
+        HttpTransport.Request request = new HttpTransport.Request(method, full, headers, () -> body);
         return new Calls.Call<>(
-                new Operation<>(
-                        verb,
-                        Key.of(id),
-                        false,
-                        false,
-                        () -> new HttpTransport.Request(method, full, headers, () -> body),
-                        null,
-                        StatusResponses::cluster),
-                options.withoutIdempotencyKey());
+                Operation.write(verb, Key.of(id), () -> request, StatusResponses::cluster), options.withoutIdempotencyKey());
     }
 
     private static String path(String id) {

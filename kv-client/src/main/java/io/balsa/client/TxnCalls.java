@@ -7,10 +7,10 @@ import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.JsonBytes;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +31,7 @@ final class TxnCalls {
         }
         String target =
                 RequestTarget.path("/v1/txn").withTimeout(given.deadline()).toString();
-        return idempotent(
-                        "commit",
-                        null,
-                        target,
-                        "application/json",
-                        body(txn),
-                        reply -> TxnResponse.read(reply, txn),
-                        given)
+        return idempotent("commit", null, target, UnbatchedCalls.JSON, body(txn), reply -> TxnResponse.read(reply, txn), given)
                 .requiring(leases(txn, given));
     }
 
@@ -48,7 +41,7 @@ final class TxnCalls {
                 .with(lifetime)
                 .withTimeout(given.deadline())
                 .toString();
-        return idempotent("append", prefix, target, null, value, Responses::appended, given)
+        return idempotent("append", prefix, target, Map.of(), value, Responses::appended, given)
                 .requiring(given.requiredLeases());
     }
 
@@ -62,28 +55,14 @@ final class TxnCalls {
             String verb,
             @Nullable Key key,
             String target,
-            @Nullable String contentType,
+            Map<String, String> headers,
             byte[] body,
             Operation.Decoder<T> decoder,
             CallOptions given) {
-        CallOptions options = given.idempotencyKey() == null ? given.with(CallOption.exactlyOnce()) : given;
-        return new Calls.Call<>(
-                        new Operation<>(
-                                verb,
-                                key,
-                                false,
-                                false,
-                                () -> {
-                                    Map<String, String> headers = new HashMap<>(options.headers(Precondition.NONE));
-                                    if (contentType != null) {
-                                        headers.put("Content-Type", contentType);
-                                    }
-                                    return new HttpTransport.Request("POST", target, headers, () -> body);
-                                },
-                                null,
-                                decoder),
-                        options)
-                .usingSession(options.allowsSession());
+        CallOptions options = given.withIdempotencyKey();
+        Supplier<HttpTransport.Request> request = () ->
+                new HttpTransport.Request("POST", target, options.headers(Precondition.NONE), () -> body).with(headers);
+        return new Calls.Call<>(Operation.write(verb, key, request, decoder), options).usingSession(options.allowsSession());
     }
 
     private static byte[] body(Txn txn) {

@@ -50,7 +50,7 @@ public record Operation<T>(
     /** Creates a leadership transfer. Unlike other operations, it is not abandoned when the leader changes. */
     public static <T> Operation<T> transfer(
             @Nullable Key target, Supplier<HttpTransport.Request> request, Decoder<T> decoder) {
-        return new Operation<>(TRANSFER, target, false, false, request, null, decoder);
+        return write(TRANSFER, target, request, decoder);
     }
 
     public boolean isRenewal() {
@@ -72,6 +72,12 @@ public record Operation<T>(
 
     public static <T> Operation<T> read(String verb, @Nullable Key key, RequestTarget target, Decoder<T> decoder) {
         return new Operation<>(verb, key, true, false, () -> getRequest(target), null, decoder);
+    }
+
+    /** Creates a write that is never batched. */
+    public static <T> Operation<T> write(
+            String verb, @Nullable Key key, Supplier<HttpTransport.Request> request, Decoder<T> decoder) {
+        return new Operation<>(verb, key, false, false, request, null, decoder);
     }
 
     /** Returns a copy whose requests also carry the given headers. */
