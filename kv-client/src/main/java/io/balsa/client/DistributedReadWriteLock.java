@@ -31,12 +31,6 @@ public final class DistributedReadWriteLock {
 
     private final PermitQueue queue;
 
-    /** One pass through the queue. It returns null if a lease was lost. */
-    private interface Pass<T> {
-        @Nullable
-        T run(Waiter waiter);
-    }
-
     DistributedReadWriteLock(Calls calls, String name) {
         this(
                 calls,
@@ -74,7 +68,7 @@ public final class DistributedReadWriteLock {
      *     {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Permit acquireRead(Duration wait) {
-        return acquire(wait, this::queueToRead);
+        return queue.acquire(wait, this::queueToRead);
     }
 
     /**
@@ -87,26 +81,7 @@ public final class DistributedReadWriteLock {
      *     {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Held acquireWrite(Duration wait) {
-        return acquire(wait, this::queueToWrite);
-    }
-
-    private <T> T acquire(Duration wait, Pass<T> pass) {
-        try (Waiter waiter = new Waiter(calls, toString(), wait)) {
-            waiter.get(calls.leases().releases().pending(queueLock.name()));
-            while (true) {
-                try {
-                    T acquired = pass.run(waiter);
-                    if (acquired != null) {
-                        return acquired;
-                    }
-                } catch (BalsaException failure) {
-                    if (!RecipeFailures.isEntryLost(failure)) {
-                        throw failure;
-                    }
-                }
-                waiter.checkMayRejoin();
-            }
-        }
+        return queue.acquire(wait, this::queueToWrite);
     }
 
     private @Nullable Permit queueToRead(Waiter waiter) {

@@ -15,6 +15,32 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
     private static final Duration POLL_MIN = Duration.ofMillis(250);
     private static final Duration POLL_MAX = Duration.ofSeconds(2);
 
+    /** One pass through the queue. It returns null if a lease was lost. */
+    interface Pass<T> {
+        @Nullable
+        T run(Waiter waiter);
+    }
+
+    /** Repeats the pass until it succeeds. A caller that loses its queue entry or lease rejoins the queue. */
+    <T> T acquire(Duration wait, Pass<T> pass) {
+        try (Waiter waiter = new Waiter(calls, permits.recipe(), wait)) {
+            waiter.get(calls.leases().releases().pending(lock.name()));
+            while (true) {
+                try {
+                    T acquired = pass.run(waiter);
+                    if (acquired != null) {
+                        return acquired;
+                    }
+                } catch (BalsaException failure) {
+                    if (!RecipeFailures.isEntryLost(failure)) {
+                        throw failure;
+                    }
+                }
+                waiter.checkMayRejoin();
+            }
+        }
+    }
+
     /**
      * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that no
      * permit is available. This method therefore keeps waiting after the timeout while the queue is advancing.

@@ -62,16 +62,7 @@ public final class Semaphore {
      *     the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Permit acquire(Duration wait) {
-        try (Waiter waiter = new Waiter(calls, toString(), wait)) {
-            waiter.get(calls.leases().releases().pending(queueLock.name()));
-            while (true) {
-                Permit permit = queueOnce(waiter);
-                if (permit != null) {
-                    return permit;
-                }
-                waiter.checkMayRejoin();
-            }
-        }
+        return queue.acquire(wait, this::queueOnce);
     }
 
     /**
@@ -97,14 +88,10 @@ public final class Semaphore {
                     throw exhausted(waiter);
                 }
             }
-        } catch (BalsaException failure) {
-            if (!RecipeFailures.isEntryLost(failure)) {
-                throw failure;
-            }
+            return null;
         } finally {
             Futures.discard(queued);
         }
-        return null;
     }
 
     private NotAppliedException exhausted(Waiter waiter) {
