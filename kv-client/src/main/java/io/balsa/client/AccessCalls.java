@@ -67,21 +67,16 @@ final class AccessCalls {
         }
         String cluster = role.cluster() == ClusterRight.NONE ? "null" : '"' + apiName(role.cluster()) + '"';
         byte[] body = json.raw("],\"cluster\":" + cluster + "}").toBytes();
-        return change("put role", name, "PUT", path, body, options, reply -> AccessResponses.role(JsonFields.of(reply)));
+        Operation.Decoder<Role> decoder = reply -> AccessResponses.role(JsonFields.of(reply));
+        return change("put role", name, "PUT", path, body, options, decoder);
     }
 
     static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
         String path = path("user", "/v1/users/", name);
         Objects.requireNonNull(roles, "roles is null").forEach(role -> check("role", role));
         byte[] body = JsonBytes.ascii("{\"roles\":" + jsonArray(roles) + "}");
-        return change(
-                "put user",
-                name,
-                "PUT",
-                path,
-                body,
-                options,
-                reply -> AccessResponses.user(JsonFields.of(reply)));
+        Operation.Decoder<User> decoder = reply -> AccessResponses.user(JsonFields.of(reply));
+        return change("put user", name, "PUT", path, body, options, decoder);
     }
 
     static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {

@@ -48,16 +48,10 @@ final class LeaseCalls {
     static Calls.Call<Granted> keepAlive(long lease, CallOptions given) {
         CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
         String target = target(lease, "/keepalive").withTimeout(options.deadline()).toString();
+        HttpTransport.Request request = new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);
+        BatchEntry entry = BatchEntry.renewal(lease, options.deadline());
         return new Calls.Call<>(
-                new Operation<>(
-                        "keepAlive",
-                        name(lease),
-                        true,
-                        false,
-                        () -> new HttpTransport.Request("POST", target, Map.of(), () -> UnbatchedCalls.NO_BODY),
-                        BatchEntry.renewal(lease, options.deadline()),
-                        Granted::read),
-                options);
+                new Operation<>("keepAlive", name(lease), true, false, () -> request, entry, Granted::read), options);
     }
 
     /** Builds a lease revocation, whose result is the number of deleted keys. */

@@ -130,24 +130,25 @@ final class WatchSession implements Watch {
     }
 
     private void recover() {
-        HttpTransport.Stream open = stream;
         if (listener.isClosed()) {
             close();
             return;
         }
+        closeConnection();
+        reconnect("the client failed internally");
+    }
+
+    private void closeConnection() {
+        HttpTransport.Stream open = stream;
         if (open != null) {
             open.close();
         }
-        reconnect("the client failed internally");
     }
 
     /** Disconnects from a replaced cluster, whose server may never close the connection. Thread-safe. */
     synchronized void leaveReplacedCluster() {
         if (cluster.isReplaced()) {
-            HttpTransport.Stream open = stream;
-            if (open != null) {
-                open.close();
-            }
+            closeConnection();
             if (clusterListener != null) {
                 clusterListener.clusterReplaced();
             }
@@ -372,10 +373,7 @@ final class WatchSession implements Watch {
     @Override
     public void close() {
         listener.close();
-        HttpTransport.Stream open = stream;
-        if (open != null) {
-            open.close();
-        }
+        closeConnection();
         job.reset();
         watches.unregister(this);
         ended.run();

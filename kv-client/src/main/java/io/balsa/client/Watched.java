@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +36,7 @@ public final class Watched {
      * @return the selection
      */
     public static Watched prefix(String prefix) {
-        return Objects.requireNonNull(prefix, "prefix is null").isEmpty()
-                ? new Watched(List.of(new Selector("prefix", null)), false, -1, false)
-                : prefix(Key.of(prefix));
+        return of("prefix", Objects.requireNonNull(prefix, "prefix is null").isEmpty() ? null : Key.of(prefix));
     }
 
     /**
@@ -48,8 +47,7 @@ public final class Watched {
      * @see #prefix(String)
      */
     public static Watched prefix(Key prefix) {
-        return new Watched(
-                List.of(new Selector("prefix", Objects.requireNonNull(prefix, "prefix is null"))), false, -1, false);
+        return of("prefix", Objects.requireNonNull(prefix, "prefix is null"));
     }
 
     /**
@@ -69,12 +67,16 @@ public final class Watched {
      * @return the selection
      */
     public static Watched key(Key key) {
-        return new Watched(List.of(new Selector("key", Objects.requireNonNull(key, "key is null"))), false, -1, false);
+        return of("key", Objects.requireNonNull(key, "key is null"));
     }
 
     /** Selects the holder of a lock. The events only signal that the holder has changed. */
     static Watched lock(String name) {
-        return new Watched(List.of(new Selector("lock", Key.of(name))), false, -1, false);
+        return of("lock", Key.of(name));
+    }
+
+    private static Watched of(String selector, @Nullable Key key) {
+        return new Watched(List.of(new Selector(selector, key)), false, -1, false);
     }
 
     /**
@@ -144,11 +146,7 @@ public final class Watched {
         target.with("from", (Object) (next < 0 ? null : next))
                 .flag("initial", initial)
                 .flag("previous", previous);
-        return new HttpTransport.Request(
-                "GET",
-                target.toString(),
-                Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"),
-                HttpTransport.Request.NO_BODY);
+        return Operation.getRequest(target).with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"));
     }
 
     /** {@return a human-readable description, whose format may change} */

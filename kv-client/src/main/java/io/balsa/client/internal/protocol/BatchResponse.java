@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Splits a batch response into one response per operation. */
 public final class BatchResponse {
@@ -20,7 +19,7 @@ public final class BatchResponse {
     public static List<HttpTransport.Reply> of(HttpTransport.Reply batch, int operations) {
         try {
             List<HttpTransport.Reply> replies = read(batch);
-            if (replies != null && replies.size() == operations) {
+            if (replies.size() == operations) {
                 return replies;
             }
         } catch (IOException notJson) {
@@ -42,30 +41,17 @@ public final class BatchResponse {
         return status >= 400 && status < 500 && status != 401 && status != 408 && status != 429;
     }
 
-    private static @Nullable List<HttpTransport.Reply> read(HttpTransport.Reply batch) throws IOException {
-        List<HttpTransport.Reply> replies = null;
-        try (JsonParser json = Responses.parser(batch.body())) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                return null;
-            }
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                boolean results = json.currentName().equals("results");
-                JsonToken value = json.nextToken();
-                if (results && value == JsonToken.START_ARRAY) {
-                    replies = results(json, batch);
-                } else {
-                    json.skipChildren();
-                }
-            }
-        }
-        return replies;
-    }
-
-    private static List<HttpTransport.Reply> results(JsonParser json, HttpTransport.Reply batch) throws IOException {
+    private static List<HttpTransport.Reply> read(HttpTransport.Reply batch) throws IOException {
         List<HttpTransport.Reply> replies = new ArrayList<>();
-        while (json.nextToken() == JsonToken.START_OBJECT) {
-            replies.add(result(json, batch));
-        }
+        Responses.object(batch, (name, json) -> {
+            if (name.equals("results") && json.currentToken() == JsonToken.START_ARRAY) {
+                while (json.nextToken() == JsonToken.START_OBJECT) {
+                    replies.add(result(json, batch));
+                }
+            } else {
+                json.skipChildren();
+            }
+        });
         return replies;
     }
 
