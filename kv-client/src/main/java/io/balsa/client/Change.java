@@ -15,10 +15,6 @@ public final class Change {
     /** Why a typed cache has ignored this change, or null if it has not. */
     private final @Nullable UndecodableException failure;
 
-    private Change(Key key, long revision, @Nullable KeyValue now, @Nullable KeyValue previous, boolean expired) {
-        this(key, revision, now, previous, expired, null);
-    }
-
     private Change(
             Key key,
             long revision,
@@ -41,7 +37,7 @@ public final class Change {
      * @return the change
      */
     public static Change put(KeyValue now) {
-        return new Change(now.key(), now.modRevision(), now, null, false);
+        return new Change(now.key(), now.modRevision(), now, null, false, null);
     }
 
     /**
@@ -52,7 +48,7 @@ public final class Change {
      * @return the change
      */
     public static Change delete(Key key, long revision) {
-        return new Change(key, revision, null, null, false);
+        return new Change(key, revision, null, null, false, null);
     }
 
     /**
@@ -63,7 +59,7 @@ public final class Change {
      * @return the change
      */
     public static Change expiry(Key key, long revision) {
-        return new Change(key, revision, null, null, true);
+        return new Change(key, revision, null, null, true, null);
     }
 
     /**
@@ -73,11 +69,11 @@ public final class Change {
      * @return the modified copy
      */
     public Change withPrevious(KeyValue entry) {
-        return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"), expired);
+        return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"), expired, null);
     }
 
     Change replacing(@Nullable KeyValue entry) {
-        return new Change(key, revision, now, entry, expired);
+        return new Change(key, revision, now, entry, expired, null);
     }
 
     Change undecodable(UndecodableException cause) {

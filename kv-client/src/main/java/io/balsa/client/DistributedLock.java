@@ -132,11 +132,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<Holder> holder(CallOption... options) {
-        try {
-            return Optional.of(calls.await(LockCalls.holder(name, calls.options(options))));
-        } catch (NotAppliedException refused) {
-            return emptyIfNotHeld(refused);
-        }
+        return readIfHeld(LockCalls.holder(name, calls.options(options)));
     }
 
     /**
@@ -157,11 +153,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<LockInfo> info(CallOption... options) {
-        try {
-            return Optional.of(calls.await(LockCalls.info(name, calls.options(options))));
-        } catch (NotAppliedException refused) {
-            return emptyIfNotHeld(refused);
-        }
+        return readIfHeld(LockCalls.info(name, calls.options(options)));
     }
 
     /**
@@ -185,6 +177,14 @@ public final class DistributedLock {
     Optional<Holder> holder(Waiter waiter) {
         return waiter.retry(
                 LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
+    }
+
+    private <T> Optional<T> readIfHeld(Calls.Call<T> read) {
+        try {
+            return Optional.of(calls.await(read));
+        } catch (NotAppliedException refused) {
+            return emptyIfNotHeld(refused);
+        }
     }
 
     private static CompletableFuture<Optional<Holder>> emptyIfFree(CompletableFuture<Holder> read) {

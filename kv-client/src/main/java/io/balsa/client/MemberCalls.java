@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for cluster membership, status and leadership transfer. */
 final class MemberCalls {
-    private static final byte[] NO_BYTES = new byte[0];
-
     private MemberCalls() {}
 
     static Calls.Call<ClusterStatus> cluster(CallOptions options) {
@@ -34,15 +32,15 @@ final class MemberCalls {
     }
 
     static Calls.Call<ClusterStatus> remove(String id, @Nullable Long revision, CallOptions options) {
-        return change("remove member", id, "DELETE", path(id), NO_BYTES, revision, options);
+        return change("remove member", id, "DELETE", path(id), UnbatchedCalls.NO_BODY, revision, options);
     }
 
     static Calls.Call<ClusterStatus> promote(String id, @Nullable Long revision, CallOptions options) {
-        return change("promote member", id, "POST", path(id) + "/promote", NO_BYTES, revision, options);
+        return change("promote member", id, "POST", path(id) + "/promote", UnbatchedCalls.NO_BODY, revision, options);
     }
 
     static Calls.Call<String> transfer(@Nullable String target, CallOptions options) {
-        byte[] body = target == null ? NO_BYTES : utf8("{\"target\":" + quoted("target", target) + "}");
+        byte[] body = target == null ? UnbatchedCalls.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
         String full = RequestTarget.path("/v1/cluster/leader")
                 .withTimeout(options.deadline())
                 .toString();
