@@ -96,11 +96,20 @@ final class AccessCalls {
     /** Builds a delete call. {@code what} is "role", "user" or "token", for error messages. */
     static Calls.Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
-        return change("delete " + what, name, "DELETE", path, UnbatchedCalls.NO_BODY, options, reply -> Responses.deleted(reply) > 0);
+        return change(
+                "delete " + what,
+                name,
+                "DELETE",
+                path,
+                UnbatchedCalls.NO_BODY,
+                options,
+                reply -> Responses.deleted(reply) > 0);
     }
 
-    private static <T> Calls.Call<List<T>> list(String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
-        return UnbatchedCalls.read(verb, null, RequestTarget.path(path), reply -> AccessResponses.items(reply, item), options);
+    private static <T> Calls.Call<List<T>> list(
+            String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
+        return UnbatchedCalls.read(
+                verb, null, RequestTarget.path(path), reply -> AccessResponses.items(reply, item), options);
     }
 
     private static <T> Calls.Call<T> change(
@@ -112,7 +121,8 @@ final class AccessCalls {
             CallOptions options,
             Operation.Decoder<T> decoder) {
         Key key = name == null ? null : Key.of(name);
-        return UnbatchedCalls.write(verb, key, method, RequestTarget.path(path), body, decoder, options.withoutIdempotencyKey());
+        return UnbatchedCalls.write(
+                verb, key, method, RequestTarget.path(path), body, decoder, options.withoutIdempotencyKey());
     }
 
     private static String path(String what, String parent, String name) {

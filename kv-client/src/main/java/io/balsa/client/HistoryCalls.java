@@ -23,7 +23,8 @@ final class HistoryCalls {
     }
 
     static Calls.Call<HistoryStatus> status(CallOptions options) {
-        return UnbatchedCalls.read("history status", null, RequestTarget.path(HISTORY), HistoryResponses::status, options);
+        return UnbatchedCalls.read(
+                "history status", null, RequestTarget.path(HISTORY), HistoryResponses::status, options);
     }
 
     static Calls.Call<VersionPage> versions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {

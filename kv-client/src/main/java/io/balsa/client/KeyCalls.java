@@ -57,8 +57,10 @@ final class KeyCalls {
         BatchEntry.Queue queue = BatchEntry.Queue.ofReads(options.consistency());
         BatchEntry entry = batchEntry(queue, "get", key, null, condition, options);
         Supplier<HttpTransport.Request> request = () -> {
-            RequestTarget target = RequestTarget.key(key).with(options.consistency()).withTimeout(options.deadline());
-            return new HttpTransport.Request("GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
+            RequestTarget target =
+                    RequestTarget.key(key).with(options.consistency()).withTimeout(options.deadline());
+            return new HttpTransport.Request(
+                    "GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
         };
         return new Calls.Call<>(new Operation<>(verb, key, true, true, request, entry, decoder), options);
     }
@@ -88,8 +90,8 @@ final class KeyCalls {
 
     static Calls.Call<Long> deletePrefix(Key prefix, CallOptions options) {
         Objects.requireNonNull(prefix, "prefix is null");
-        Supplier<HttpTransport.Request> request = () ->
-                request("DELETE", RequestTarget.path("/v1/kv").with("prefix", prefix), NO_BYTES, Precondition.NONE, options);
+        Supplier<HttpTransport.Request> request = () -> request(
+                "DELETE", RequestTarget.path("/v1/kv").with("prefix", prefix), NO_BYTES, Precondition.NONE, options);
         return write("deletePrefix", prefix, request, null, Responses::deleted, options);
     }
 
@@ -122,7 +124,8 @@ final class KeyCalls {
 
     /** Builds the call for a count at {@code revision}, or of the current state if that is null. */
     static Calls.Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
-        return UnbatchedCalls.read("count", null, range(query, revision).flag("count", true), Responses::count, options);
+        return UnbatchedCalls.read(
+                "count", null, range(query, revision).flag("count", true), Responses::count, options);
     }
 
     private static RequestTarget range(ListQuery query, @Nullable Long revision) {

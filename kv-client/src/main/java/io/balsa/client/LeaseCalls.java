@@ -47,8 +47,10 @@ final class LeaseCalls {
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
     static Calls.Call<Granted> keepAlive(long lease, CallOptions given) {
         CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
-        String target = target(lease, "/keepalive").withTimeout(options.deadline()).toString();
-        HttpTransport.Request request = new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);
+        String target =
+                target(lease, "/keepalive").withTimeout(options.deadline()).toString();
+        HttpTransport.Request request =
+                new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);
         BatchEntry entry = BatchEntry.renewal(lease, options.deadline());
         return new Calls.Call<>(
                 new Operation<>("keepAlive", name(lease), true, false, () -> request, entry, Granted::read), options);
@@ -69,11 +71,15 @@ final class LeaseCalls {
 
     private static LeaseInfo info(JsonFields lease) throws IOException {
         return new LeaseInfo(
-                lease.number("lease"), lease.millis("ttlMillis"), lease.millis("remainingMillis"), lease.number("keys"));
+                lease.number("lease"),
+                lease.millis("ttlMillis"),
+                lease.millis("remainingMillis"),
+                lease.number("keys"));
     }
 
     static Calls.Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
-        RequestTarget target = RequestTarget.path(LEASES).with("limit", PAGE_ITEMS).with("cursor", cursor);
+        RequestTarget target =
+                RequestTarget.path(LEASES).with("limit", PAGE_ITEMS).with("cursor", cursor);
         return UnbatchedCalls.read("listLeases", null, target, LeaseCalls::page, options);
     }
 

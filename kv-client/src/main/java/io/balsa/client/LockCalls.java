@@ -80,15 +80,18 @@ final class LockCalls {
         CallOptions options = given.with(
                 CallOption.consistency(Consistency.LEASE), // Routes the call to the leader.
                 CallOption.deadline(wait.plus(SLACK).multipliedBy(2)));
-        RequestTarget target = RequestTarget.lock(name).with("place", lease).with("wait", Math.max(1, wait.toMillis()) + "ms");
+        RequestTarget target =
+                RequestTarget.lock(name).with("place", lease).with("wait", Math.max(1, wait.toMillis()) + "ms");
         return new Calls.Call<>(Operation.read("lock", Key.of(name), target, holderOf(name)), options);
     }
 
     /** Builds a request to step down. {@code options} must have an idempotency key. */
     static Calls.Call<Long> stepDown(String name, long fence, CallOptions options) {
-        RequestTarget target = RequestTarget.path("/v1/step-down").with("name", name).with("fence", fence);
+        RequestTarget target =
+                RequestTarget.path("/v1/step-down").with("name", name).with("fence", fence);
         Operation.Decoder<Long> decoder = reply -> NumberFields.of(reply).need("fence");
-        return UnbatchedCalls.write("step down", Key.of(name), "POST", target, UnbatchedCalls.NO_BODY, decoder, options);
+        return UnbatchedCalls.write(
+                "step down", Key.of(name), "POST", target, UnbatchedCalls.NO_BODY, decoder, options);
     }
 
     static Calls.Call<Holder> holder(String name, CallOptions options) {
@@ -101,7 +104,8 @@ final class LockCalls {
     }
 
     static Calls.Call<List<Holder>> holders(String prefix, CallOptions options) {
-        Operation.Decoder<List<Holder>> decoder = reply -> LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
+        Operation.Decoder<List<Holder>> decoder = reply ->
+                LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
         return UnbatchedCalls.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
     }
 

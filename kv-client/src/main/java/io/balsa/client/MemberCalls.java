@@ -64,7 +64,8 @@ final class MemberCalls {
         Map<String, String> headers = revision == null ? Map.of() : Map.of("If-Match", "\"" + revision + "\"");
         HttpTransport.Request request = new HttpTransport.Request(method, full, headers, () -> body);
         return new Calls.Call<>(
-                Operation.write(verb, Key.of(id), () -> request, StatusResponses::cluster), options.withoutIdempotencyKey());
+                Operation.write(verb, Key.of(id), () -> request, StatusResponses::cluster),
+                options.withoutIdempotencyKey());
     }
 
     private static String path(String id) {

@@ -31,7 +31,14 @@ final class TxnCalls {
         }
         String target =
                 RequestTarget.path("/v1/txn").withTimeout(given.deadline()).toString();
-        return idempotent("commit", null, target, UnbatchedCalls.JSON, body(txn), reply -> TxnResponse.read(reply, txn), given)
+        return idempotent(
+                        "commit",
+                        null,
+                        target,
+                        UnbatchedCalls.JSON,
+                        body(txn),
+                        reply -> TxnResponse.read(reply, txn),
+                        given)
                 .requiring(leases(txn, given));
     }
 
@@ -62,7 +69,8 @@ final class TxnCalls {
         CallOptions options = given.withIdempotencyKey();
         Supplier<HttpTransport.Request> request = () ->
                 new HttpTransport.Request("POST", target, options.headers(Precondition.NONE), () -> body).with(headers);
-        return new Calls.Call<>(Operation.write(verb, key, request, decoder), options).usingSession(options.allowsSession());
+        return new Calls.Call<>(Operation.write(verb, key, request, decoder), options)
+                .usingSession(options.allowsSession());
     }
 
     private static byte[] body(Txn txn) {

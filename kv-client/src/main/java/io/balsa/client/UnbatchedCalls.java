@@ -38,7 +38,8 @@ final class UnbatchedCalls {
         String full = target.withTimeout(options.deadline()).toString();
         Supplier<HttpTransport.Request> request = () -> {
             Map<String, String> headers = Precondition.NONE.headers(options.idempotencyKey());
-            return new HttpTransport.Request(method, full, headers, () -> json).with(json.length == 0 ? Map.of() : JSON);
+            return new HttpTransport.Request(method, full, headers, () -> json)
+                    .with(json.length == 0 ? Map.of() : JSON);
         };
         return new Calls.Call<>(Operation.write(verb, key, request, decoder), options);
     }

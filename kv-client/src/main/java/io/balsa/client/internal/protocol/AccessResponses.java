@@ -61,7 +61,8 @@ public final class AccessResponses {
     }
 
     public static Role role(JsonFields role) throws IOException {
-        ClusterRight cluster = role.has("cluster") ? constant(ClusterRight.class, string(role, "cluster")) : ClusterRight.NONE;
+        ClusterRight cluster =
+                role.has("cluster") ? constant(ClusterRight.class, string(role, "cluster")) : ClusterRight.NONE;
         return new Role(string(role, "name"), role.objects("grants", AccessResponses::grant), cluster);
     }
 

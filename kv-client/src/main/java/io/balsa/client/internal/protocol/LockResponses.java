@@ -12,7 +12,11 @@ public final class LockResponses {
 
     public static LockInfo lock(JsonFields lock) throws IOException {
         Holder holder = new Holder(
-                lock.text("name"), lock.number("fence"), lock.text("value", ""), lock.millis("ttlMillis"), lock.millis("remainingMillis"));
+                lock.text("name"),
+                lock.number("fence"),
+                lock.text("value", ""),
+                lock.millis("ttlMillis"),
+                lock.millis("remainingMillis"));
         return new LockInfo(holder, lock.objects("queue", LockResponses::waiter), lock.flag("queueIsLonger"));
     }
 
@@ -22,6 +26,10 @@ public final class LockResponses {
     }
 
     private static LockInfo.QueueEntry waiter(JsonFields waiter) throws IOException {
-        return new LockInfo.QueueEntry(waiter.number("lease"), waiter.text("value", ""), waiter.millis("ttlMillis"), waiter.millis("remainingMillis"));
+        return new LockInfo.QueueEntry(
+                waiter.number("lease"),
+                waiter.text("value", ""),
+                waiter.millis("ttlMillis"),
+                waiter.millis("remainingMillis"));
     }
 }

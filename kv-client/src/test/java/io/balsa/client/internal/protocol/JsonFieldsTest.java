@@ -17,7 +17,8 @@ final class JsonFieldsTest {
 
     @Test
     void nestedArraysAreFoundAfterWhitespaceAndMultibyteText() throws IOException {
-        JsonFields fields = fields("\uFEFF {'a':'\u20ac', 'outer' :\n [{'inner': [{'n':1}, {'n':2}]}, {'inner':[{'n':3}]}, {}]}");
+        JsonFields fields =
+                fields("\uFEFF {'a':'\u20ac', 'outer' :\n [{'inner': [{'n':1}, {'n':2}]}, {'inner':[{'n':3}]}, {}]}");
 
         assertThat(fields.objects("outer", outer -> outer.objects("inner", inner -> inner.number("n"))))
                 .containsExactly(List.of(1L, 2L), List.of(3L), List.of());
@@ -30,7 +31,9 @@ final class JsonFieldsTest {
         assertThat(fields.text("a", "none")).isEqualTo("none");
         assertThat(fields.number("a", -1)).isEqualTo(-1);
         assertThat(fields.flag("a")).isFalse();
-        assertThatIOException().isThrownBy(() -> fields.text("a")).withMessage("the response is missing the field \"a\"");
+        assertThatIOException()
+                .isThrownBy(() -> fields.text("a"))
+                .withMessage("the response is missing the field \"a\"");
     }
 
     @Test
