@@ -96,14 +96,8 @@ final class AccessCalls {
     /** Builds a delete call. {@code what} is "role", "user" or "token", for error messages. */
     static Calls.Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
-        return change(
-                "delete " + what,
-                name,
-                "DELETE",
-                path,
-                UnbatchedCalls.NO_BODY,
-                options,
-                reply -> Responses.deleted(reply) > 0);
+        Operation.Decoder<Boolean> decoder = reply -> Responses.deleted(reply) > 0;
+        return change("delete " + what, name, "DELETE", path, UnbatchedCalls.NO_BODY, options, decoder);
     }
 
     private static <T> Calls.Call<List<T>> list(

@@ -4,6 +4,7 @@ import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,11 @@ record CallOptions(
     /** Returns the options for a write whose route takes no idempotency key, so that it is not retried as if it did. */
     CallOptions withoutIdempotencyKey() {
         return new CallOptions(deadline, consistency, null, lifetime, fence, newestRevision, false);
+    }
+
+    /** Appends the timeout to a target, and returns the complete path and query. */
+    String withTimeout(RequestTarget target) {
+        return target.withTimeout(deadline).toString();
     }
 
     /** Returns the HTTP headers of a write that is not batched. */

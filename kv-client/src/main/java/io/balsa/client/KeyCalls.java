@@ -57,10 +57,8 @@ final class KeyCalls {
         BatchEntry.Queue queue = BatchEntry.Queue.ofReads(options.consistency());
         BatchEntry entry = batchEntry(queue, "get", key, null, condition, options);
         Supplier<HttpTransport.Request> request = () -> {
-            RequestTarget target =
-                    RequestTarget.key(key).with(options.consistency()).withTimeout(options.deadline());
-            return new HttpTransport.Request(
-                    "GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
+            String target = options.withTimeout(RequestTarget.key(key).with(options.consistency()));
+            return new HttpTransport.Request("GET", target, condition.headers(null), HttpTransport.Request.NO_BODY);
         };
         return new Calls.Call<>(new Operation<>(verb, key, true, true, request, entry, decoder), options);
     }
@@ -152,8 +150,7 @@ final class KeyCalls {
 
     private static HttpTransport.Request request(
             String method, RequestTarget target, byte[] body, Precondition condition, CallOptions options) {
-        String full = target.withTimeout(options.deadline()).toString();
-        return new HttpTransport.Request(method, full, options.headers(condition), () -> body);
+        return new HttpTransport.Request(method, options.withTimeout(target), options.headers(condition), () -> body);
     }
 
     /** Returns the operation as a batch entry, or null if the key is not UTF-8, which batches require. */

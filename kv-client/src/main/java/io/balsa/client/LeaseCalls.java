@@ -47,8 +47,7 @@ final class LeaseCalls {
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
     static Calls.Call<Granted> keepAlive(long lease, CallOptions given) {
         CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
-        String target =
-                target(lease, "/keepalive").withTimeout(options.deadline()).toString();
+        String target = options.withTimeout(target(lease, "/keepalive"));
         HttpTransport.Request request =
                 new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);
         BatchEntry entry = BatchEntry.renewal(lease, options.deadline());

@@ -41,9 +41,7 @@ final class MemberCalls {
 
     static Calls.Call<String> transfer(@Nullable String target, CallOptions options) {
         byte[] body = target == null ? UnbatchedCalls.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
-        String full = RequestTarget.path("/v1/cluster/leader")
-                .withTimeout(options.deadline())
-                .toString();
+        String full = options.withTimeout(RequestTarget.path("/v1/cluster/leader"));
         return new Calls.Call<>(
                 Operation.transfer(
                         target == null ? null : Key.of(target),
@@ -60,7 +58,7 @@ final class MemberCalls {
             byte[] body,
             @Nullable Long revision,
             CallOptions options) {
-        String full = RequestTarget.path(path).withTimeout(options.deadline()).toString();
+        String full = options.withTimeout(RequestTarget.path(path));
         Map<String, String> headers = revision == null ? Map.of() : Map.of("If-Match", "\"" + revision + "\"");
         HttpTransport.Request request = new HttpTransport.Request(method, full, headers, () -> body);
         return new Calls.Call<>(

@@ -1,7 +1,6 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
@@ -29,25 +28,14 @@ final class TxnCalls {
             throw new IllegalArgumentException(
                     "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease)");
         }
-        String target =
-                RequestTarget.path("/v1/txn").withTimeout(given.deadline()).toString();
-        return idempotent(
-                        "commit",
-                        null,
-                        target,
-                        UnbatchedCalls.JSON,
-                        body(txn),
-                        reply -> TxnResponse.read(reply, txn),
-                        given)
+        Operation.Decoder<TxnResult> decoder = reply -> TxnResponse.read(reply, txn);
+        return idempotent("commit", null, RequestTarget.path("/v1/txn"), UnbatchedCalls.JSON, body(txn), decoder, given)
                 .requiring(leases(txn, given));
     }
 
     static Calls.Call<AppendResult> append(Key prefix, byte[] value, CallOptions given) {
-        Lifetime lifetime = given.lifetime();
-        String target = RequestTarget.key(Objects.requireNonNull(prefix, "prefix is null"))
-                .with(lifetime)
-                .withTimeout(given.deadline())
-                .toString();
+        Objects.requireNonNull(prefix, "prefix is null");
+        RequestTarget target = RequestTarget.key(prefix).with(given.lifetime());
         return idempotent("append", prefix, target, Map.of(), value, Responses::appended, given)
                 .requiring(given.requiredLeases());
     }
@@ -61,14 +49,15 @@ final class TxnCalls {
     private static <T> Calls.Call<T> idempotent(
             String verb,
             @Nullable Key key,
-            String target,
+            RequestTarget target,
             Map<String, String> headers,
             byte[] body,
             Operation.Decoder<T> decoder,
             CallOptions given) {
         CallOptions options = given.withIdempotencyKey();
+        String full = options.withTimeout(target);
         Supplier<HttpTransport.Request> request = () ->
-                new HttpTransport.Request("POST", target, options.headers(Precondition.NONE), () -> body).with(headers);
+                new HttpTransport.Request("POST", full, options.headers(Precondition.NONE), () -> body).with(headers);
         return new Calls.Call<>(Operation.write(verb, key, request, decoder), options)
                 .usingSession(options.allowsSession());
     }

@@ -35,7 +35,7 @@ final class UnbatchedCalls {
             byte[] json,
             Operation.Decoder<T> decoder,
             CallOptions options) {
-        String full = target.withTimeout(options.deadline()).toString();
+        String full = options.withTimeout(target);
         Supplier<HttpTransport.Request> request = () -> {
             Map<String, String> headers = Precondition.NONE.headers(options.idempotencyKey());
             return new HttpTransport.Request(method, full, headers, () -> json)
