@@ -76,7 +76,8 @@ public final class MemberDiscovery {
     /** Schedules a refresh if one is due, without blocking. Must be called periodically. */
     public void refreshIfDue() {
         long now = timer.nanoTime();
-        if (started && now - dueNanos >= 0) {
+        // In an outage, the poll tries every server, and the pacer's turns notice the recovery anyway.
+        if (started && now - dueNanos >= (pacer.isBackingOff() ? 3 * INTERVAL.toNanos() : 0)) {
             dueNanos = now + INTERVAL.toNanos();
             if (now - queriedAtNanos > STALLED_NANOS) {
                 refreshing.set(false);

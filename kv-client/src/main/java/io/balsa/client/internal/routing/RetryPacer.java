@@ -64,6 +64,10 @@ public final class RetryPacer {
         }
     }
 
+    boolean isBackingOff() {
+        return isBackingOff;
+    }
+
     /** Records how long a server took to respond. */
     public void responded(Endpoint server, long nanos) {
         lastResponseNanos = nanos;

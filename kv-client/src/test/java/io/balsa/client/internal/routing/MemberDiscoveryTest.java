@@ -1,5 +1,7 @@
 package io.balsa.client.internal.routing;
 
+import java.util.stream.IntStream;
+import java.util.function.IntConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ManualClock;
@@ -48,6 +50,27 @@ final class MemberDiscoveryTest {
     void aFailedFollowerComesAfterTheLeader() {
         endpoints.unresponsive(ONE);
         assertThat(poll(true)).containsExactly(TWO, LEADER, ONE);
+    }
+
+    @Test
+    void aBackoffDelaysThePollUntilItEndsButNotForever() {
+        HttpTransport transport = new Unreachable();
+        RetryPacer pacer = new RetryPacer(clock);
+        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, transport, pacer, clock, () -> false);
+        discovery.start();
+        pacer.new Job().retry(Duration.ofDays(1), () -> {});
+        IntConsumer pass = seconds -> IntStream.range(0, seconds).forEach(second -> {
+            clock.advance(Duration.ofSeconds(1));
+            discovery.refreshIfDue();
+            clock.advance(Duration.ZERO);
+        });
+
+        pass.accept(45);
+        assertThat(polled).hasSize(2 * 3);
+
+        pacer.succeeded();
+        pass.accept(1);
+        assertThat(polled).hasSize(3 * 3);
     }
 
     private final class Unreachable implements HttpTransport, HttpTransport.Exchange {
