@@ -176,7 +176,7 @@ public final class DistributedLock {
     /** Reads the holder on behalf of a blocking method. */
     Optional<Holder> holder(Waiter waiter) {
         return waiter.retry(
-                LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
+                () -> LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
     }
 
     private <T> Optional<T> readIfHeld(Calls.Call<T> read) {

@@ -68,6 +68,9 @@ final class LockAcquisition {
     private volatile @Nullable RenewingLease queueEntry;
     private volatile @Nullable CompletableFuture<Holder> poll;
     private volatile BooleanSupplier isPollOutdated = () -> false;
+    /** The last step that had to wait for a retry. It runs at most once. */
+    private volatile Runnable delayedStep = () -> {};
+
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
@@ -213,6 +216,7 @@ final class LockAcquisition {
             if (isPollOutdated.getAsBoolean()) {
                 cancelPoll(); // Its server may hang, or be out of reach.
             }
+            delayedStep.run();
         } else if (failure instanceof BalsaException error) {
             progress.retrying(error);
         }
@@ -240,7 +244,8 @@ final class LockAcquisition {
             failWithTimeout("lock_held", lastError);
             return;
         }
-        Calls.Call<Holder> call = LockCalls.await(lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), options)
+        Calls.Call<Holder> call = LockCalls.await(
+                        lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();
         CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
@@ -301,7 +306,8 @@ final class LockAcquisition {
         if (limit.isExpired()) {
             failWithTimeout("deadline", lastError);
         } else {
-            job.retry(limit.left(), steps.next(limit.left(), again));
+            delayedStep = steps.next(limit.left(), again);
+            job.retry(limit.left(), delayedStep);
         }
     }
 

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for locks. */
@@ -75,14 +77,19 @@ final class LockCalls {
     /**
      * Builds a read-only long poll that waits until the queued {@code lease} holds the lock. It fails with
      * {@code lock_held} when {@code wait} has passed.
+     *
+     * @param isProbe whether an attempt must not wait, because the client needs a response to end its backoff
      */
-    static Calls.Call<Holder> await(String name, long lease, Duration wait, CallOptions given) {
+    static Calls.Call<Holder> await(
+            String name, long lease, Duration wait, BooleanSupplier isProbe, CallOptions given) {
         CallOptions options = given.with(
                 CallOption.consistency(Consistency.LEASE), // Routes the call to the leader.
                 CallOption.deadline(wait.plus(SLACK).multipliedBy(2)));
-        RequestTarget target =
-                RequestTarget.lock(name).with("place", lease).with("wait", Math.max(1, wait.toMillis()) + "ms");
-        return new Calls.Call<>(Operation.read("lock", Key.of(name), target, holderOf(name)), options);
+        Supplier<HttpTransport.Request> request = () -> Operation.getRequest(RequestTarget.lock(name)
+                .with("place", lease)
+                .with("wait", (isProbe.getAsBoolean() ? 1 : Math.max(1, wait.toMillis())) + "ms"));
+        return new Calls.Call<>(
+                new Operation<>("lock", Key.of(name), true, false, request, null, holderOf(name)), options);
     }
 
     /** Builds a request to step down. {@code options} must have an idempotency key. */

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +63,7 @@ final class Waiter implements AutoCloseable {
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
     <T> T call(Calls.Call<T> call) {
-        return retry(call.usingSession(false), calls::startBlocking);
+        return retry(() -> call.usingSession(false), calls::startBlocking);
     }
 
     /** Grants a lease, which the caller must close. */
@@ -80,7 +81,8 @@ final class Waiter implements AutoCloseable {
     private RenewingLease grant(Duration ttl) {
         while (true) {
             try {
-                return retry(LeaseCalls.grant(ttl, calls.options()), calls.leases()::grantRenewing);
+                // Each call has a new idempotency key. It must not get an earlier lease, whose age it would not know.
+                return retry(() -> LeaseCalls.grant(ttl, calls.options()), calls.leases()::grantRenewing);
             } catch (UnknownOutcomeException unknown) {
                 // Whether or not the old cluster granted a lease, the new one has none.
                 if (!unknown.code().equals(Cluster.REPLACED)) {
@@ -91,13 +93,13 @@ final class Waiter implements AutoCloseable {
         }
     }
 
-    <R, T> T retry(Calls.Call<R> call, Function<Calls.Call<R>, CompletableFuture<T>> start) {
+    <R, T> T retry(Supplier<Calls.Call<R>> call, Function<Calls.Call<R>, CompletableFuture<T>> start) {
         RetryPacer.Job job = calls.leases().newJob();
         while (true) {
             lifecycle.check(name);
             requests++;
             try {
-                return get(start.apply(call.pacedInBackoff(job)));
+                return get(start.apply(call.get().pacedInBackoff(job)));
             } catch (BalsaException failure) {
                 if (!RecipeFailures.isTransient(failure)
                         || (requests == 1 && RecipeFailures.isMisconfiguration(failure))) {

@@ -7,7 +7,9 @@ import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.internal.net.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -129,8 +131,46 @@ final class WaiterOutageTest {
         List<Sent> sent = run(20_000, request -> isPoll(request) ? onceFree(request) : NO_LEADER);
         assertThat(sent).filteredOn(WaiterOutageTest::isPoll).hasSizeBetween(2, 20);
 
-        run(7_100, this::onceFree);
+        Await.until(() -> run(10, this::onceFree).stream().anyMatch(WaiterOutageTest::isRenewal));
+        run(10, this::onceFree);
         assertThat(held.get().isAlive()).isTrue();
+    }
+
+    /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
+    @Test
+    void waitsOfOneClientAllResumeSoonAfterAFailover() {
+        for (int i = 0; i < 20; i++) {
+            var unused = lock().acquireAsync(FOREVER);
+        }
+        client.rest().forEach(request -> request.respond(granted(202, "lease")));
+        run(50, request -> NO_LEADER);
+
+        Response held = Response.problem(409, "lock_held", "not_applied", false);
+        List<Sent> sent = run(150, request -> request.target.contains("wait=1ms") ? held : null);
+
+        assertThat(sent)
+                .filteredOn(request -> request.target.contains("wait=20000ms"))
+                .hasSize(20);
+    }
+
+    /** A repeated grant would return the first lease, which the client would then trust for too long. */
+    @Test
+    void recipeRequestsANewLeaseAfterAGrantHasTimedOut() {
+        CompletableFuture<Lease> lease = CompletableFuture.supplyAsync(() -> {
+            try (Waiter waiter = new Waiter(client.calls, "recipe", FOREVER)) {
+                return waiter.lease(Duration.ofMillis(ttlMillis));
+            }
+        });
+        Set<String> keys = new HashSet<>();
+        Await.until(() -> {
+            run(100, request -> {
+                keys.add(request.request.headers().getOrDefault("Idempotency-Key", ""));
+                keys.remove("");
+                return keys.size() > 1 ? granted(201, "lease") : NO_LEADER;
+            });
+            return lease.isDone();
+        });
+        assertThat(lease).isCompleted();
     }
 
     @Test

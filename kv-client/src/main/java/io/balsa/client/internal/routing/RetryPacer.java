@@ -64,7 +64,7 @@ public final class RetryPacer {
         }
     }
 
-    boolean isBackingOff() {
+    public boolean isBackingOff() {
         return isBackingOff;
     }
 

@@ -1,7 +1,5 @@
 package io.balsa.client.internal.routing;
 
-import java.util.stream.IntStream;
-import java.util.function.IntConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ManualClock;
@@ -12,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The order in which the status poll tries the servers, none of which responds. */
