@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Revokes closed leases in the background. Thread-safe. */
@@ -31,37 +31,43 @@ final class LeaseRevoker {
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
      */
     void release(long lease, Cluster grantor, Duration ttl, @Nullable String lock, @Nullable ReleaseReason reason) {
+        CompletableFuture<?> done = revoke(lease, grantor, ttl, reason);
+        if (lock != null) {
+            track(lock, done);
+        }
+    }
+
+    private CompletableFuture<?> revoke(long lease, Cluster grantor, Duration ttl, @Nullable ReleaseReason reason) {
         CallOptions options =
                 reason == null ? calls.options() : calls.options(CallOption.idempotencyKey(reason.toIdempotencyKey()));
-        CompletableFuture<?> first = new Cleanup<>(
-                        LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
-                            boolean isDeniedByProxy = reason != null
-                                    && failure != null
-                                    && RecipeFailures.code(failure).startsWith("http_");
-                            if (isDeniedByProxy) {
-                                release(lease, grantor, ttl, null, null); // The proxy may object to the text.
-                            }
-                            return isDeniedByProxy;
-                        })
-                .send();
-        if (lock != null) {
-            CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
-            var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
-        }
+        Cleanup<Long> revocation =
+                new Cleanup<>(LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
+                    boolean proxyMayObjectToText = reason != null
+                            && failure != null
+                            && RecipeFailures.code(failure).startsWith("http_");
+                    return proxyMayObjectToText ? revoke(lease, grantor, ttl, null) : null;
+                });
+        revocation.send();
+        return revocation.done;
+    }
+
+    private void track(String lock, CompletableFuture<?> done) {
+        CompletableFuture<?> all = byLock.merge(lock, done, (a, b) -> CompletableFuture.allOf(a, b));
+        var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
     }
 
     /**
      * Removes the queue entry that a lock request with an unknown outcome may have created. Only a repetition of that
      * request reveals the entry, and its idempotency key keeps a delayed copy from creating another.
      */
-    void undo(Calls.Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
-        new Cleanup<>(request.onlyIn(cluster), ttl, (entry, failure) -> {
-                    if (entry != null) {
-                        release(entry.lease().id(), cluster, ttl, entry.name(), ReleaseReason.UNUSED);
-                    }
-                    return false;
-                })
-                .sendLater();
+    void undo(String lock, Calls.Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
+        Cleanup<LockCalls.LockResponse> repetition = new Cleanup<>(
+                request.onlyIn(cluster),
+                ttl,
+                (entry, failure) ->
+                        entry == null ? null : revoke(entry.lease().id(), cluster, ttl, ReleaseReason.UNUSED));
+        track(lock, repetition.done);
+        repetition.sendLater();
     }
 
     /** Revokes a lease unless it has keys. */
@@ -76,13 +82,27 @@ final class LeaseRevoker {
     }
 
     /**
-     * Returns a future that completes when this client's in-flight releases of the lock have finished. An attempt to
-     * acquire the lock without queuing awaits this future first. Otherwise it could fail because the servers still see
-     * this client as the holder.
+     * Returns a future that completes when this client's releases of the lock have finished, or after the client's
+     * deadline. An attempt to acquire the lock without queuing awaits this future first. Otherwise it could fail because
+     * the servers still see this client as the holder. During a backoff, waiting would only delay the caller's failure.
      */
     CompletableFuture<Boolean> pending(String lock) {
         CompletableFuture<?> all = byLock.get(lock);
-        return all == null ? CompletableFuture.completedFuture(true) : all.handle((result, failure) -> true);
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        if (all == null || calls.pacer().isBackingOff()) {
+            ended.complete(true);
+        } else {
+            Runnable disarm = timer.arm(calls.options().deadline(), () -> ended.complete(false));
+            var unused = all.whenComplete((result, failure) -> {
+                disarm.run();
+                ended.complete(true);
+            });
+        }
+        return ended;
+    }
+
+    boolean isReleasing(String lock) {
+        return byLock.containsKey(lock);
     }
 
     /** A call that is repeated until a server responds. A closing client waits for it. */
@@ -90,22 +110,28 @@ final class LeaseRevoker {
         private final Calls.Call<T> call;
         /** Ends the retries after responses that may or may not mean an outage, such as a proxy's. */
         private final TimeLimit ttl;
-        /** Receives the result of each call, and returns true if that needs no retry even after a transient failure. */
-        private final BiPredicate<@Nullable T, @Nullable Throwable> isHandled;
+        /** Receives the result of each call, and may continue with another cleanup instead of a retry. */
+        private final BiFunction<@Nullable T, @Nullable Throwable, @Nullable CompletableFuture<?>> next;
 
         private final RetryPacer.Job job = calls.pacer().new Job();
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
-        Cleanup(Calls.Call<T> call, Duration ttl, BiPredicate<@Nullable T, @Nullable Throwable> isHandled) {
+        Cleanup(
+                Calls.Call<T> call,
+                Duration ttl,
+                BiFunction<@Nullable T, @Nullable Throwable, @Nullable CompletableFuture<?>> next) {
             this.call = call;
             this.ttl = new TimeLimit(ttl, timer::nanoTime);
-            this.isHandled = isHandled;
+            this.next = next;
             lifecycle.track(done);
         }
 
-        CompletableFuture<?> send() {
-            return calls.startInternal(call.pacedInBackoff(job)).whenComplete((result, failure) -> {
-                if (!isHandled.test(result, failure) && failure != null && isRetryable(failure)) {
+        void send() {
+            var unused = calls.startInternal(call.pacedInBackoff(job)).whenComplete((result, failure) -> {
+                CompletableFuture<?> successor = next.apply(result, failure);
+                if (successor != null) {
+                    var unusedToo = successor.thenRun(() -> done.complete(true));
+                } else if (failure != null && isRetryable(failure)) {
                     sendLater();
                 } else {
                     done.complete(true);
@@ -114,9 +140,7 @@ final class LeaseRevoker {
         }
 
         void sendLater() {
-            job.retry(TimeLimit.FOREVER, () -> {
-                var unused = send();
-            });
+            job.retry(TimeLimit.FOREVER, this::send);
         }
 
         private boolean isRetryable(Throwable failure) {

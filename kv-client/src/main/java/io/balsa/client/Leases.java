@@ -110,6 +110,13 @@ final class Leases implements AutoCloseable {
 
     /** Acquires the lock if it is free, and returns empty otherwise. */
     Optional<Held> tryAcquire(DistributedLock lock) {
+        // The first response after an outage can precede this client's own release, which it has only just woken.
+        boolean mayBeEarly = calls.pacer().isBackingOff() && releases.isReleasing(lock.name());
+        Optional<Held> held = tryAcquireOnce(lock);
+        return held.isEmpty() && mayBeEarly ? tryAcquireOnce(lock) : held;
+    }
+
+    private Optional<Held> tryAcquireOnce(DistributedLock lock) {
         String name = lock.name();
         String operation = "lock " + OneLine.of(name);
         calls.await(operation, () -> releases.pending(name));
@@ -121,7 +128,7 @@ final class Leases implements AutoCloseable {
             CompletableFuture<LockCalls.LockResponse> response = calls.startBlocking(request);
             var unused = response.whenComplete((acquired, failure) -> {
                 if (failure instanceof UnknownOutcomeException) {
-                    releases.undo(call, cluster, lock.ttl());
+                    releases.undo(name, call, cluster, lock.ttl());
                 }
             });
             return response;

@@ -71,6 +71,9 @@ final class LockAcquisition {
     /** The last step that had to wait for a retry. It runs at most once. */
     private volatile Runnable delayedStep = () -> {};
 
+    /** Runs while the entry holds the lock, but cannot use it because no renewal succeeds. */
+    private volatile @Nullable TimeLimit unusedLock;
+
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
@@ -179,7 +182,7 @@ final class LockAcquisition {
                 calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure instanceof UnknownOutcomeException) {
-                undoRequest.set(() -> leases.releases().undo(request, target, lock.ttl()));
+                undoRequest.set(() -> leases.releases().undo(lock.name(), request, target, lock.ttl()));
             }
             if (failure == null) {
                 onEntryCreated(lockResponse);
@@ -232,6 +235,7 @@ final class LockAcquisition {
         leaveQueue();
         options = leases.newIdempotentOptions();
         queueEntry = null;
+        unusedLock = null;
         requestFirstEntry();
     }
 
@@ -272,7 +276,12 @@ final class LockAcquisition {
             progress.queued();
             hold(entry);
         } else if (failure == null) {
-            retry("its queue entry is not renewed yet" + entry.lastFailure(), () -> await(entry));
+            // Renewals whose responses always come too late keep the lock from everybody, so they must end.
+            TimeLimit idle = Objects.requireNonNullElseGet(unusedLock, () -> leases.limit(lock.ttl()));
+            unusedLock = idle;
+            retry(
+                    "its queue entry is not renewed" + entry.lastFailure(),
+                    idle.isExpired() ? this::replaceEntry : () -> await(entry));
         } else if (failure instanceof CancellationException && limit.isExpired()) {
             failWithTimeout("deadline", "no server responded" + entry.lastFailure());
         } else if (failure instanceof CancellationException) {

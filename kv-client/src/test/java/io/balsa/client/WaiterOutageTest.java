@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -128,12 +129,48 @@ final class WaiterOutageTest {
         run(20_000, request -> NO_LEADER);
         client.calls.pacer().succeeded();
 
-        List<Sent> sent = run(20_000, request -> isPoll(request) ? onceFree(request) : NO_LEADER);
+        List<Sent> sent = run(10_000, request -> isPoll(request) ? onceFree(request) : NO_LEADER);
         assertThat(sent).filteredOn(WaiterOutageTest::isPoll).hasSizeBetween(2, 20);
 
         Await.until(() -> run(10, this::onceFree).stream().anyMatch(WaiterOutageTest::isRenewal));
         run(10, this::onceFree);
         assertThat(held.get().isAlive()).isTrue();
+    }
+
+    @Test
+    void waiterReleasesALockThatItCannotUseWithinATtl() {
+        CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
+        run(20_000, request -> NO_LEADER);
+        client.calls.pacer().succeeded();
+
+        List<Sent> sent = run(25_000, request -> isPoll(request) ? onceFree(request) : null);
+
+        assertThat(held).isNotDone();
+        assertThat(sent).anyMatch(request -> request.target.startsWith("/v1/leases/7?"));
+        assertThat(run(20_000, request -> null)).noneMatch(WaiterOutageTest::isRenewal);
+    }
+
+    @Test
+    void firstTryAcquireAfterAnOutageIsNotBlockedByTheClientsOwnRelease() throws Exception {
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        acquired.get().close();
+        run(60_000, request -> NO_LEADER);
+        client.rest().forEach(request -> request.respond(NO_LEADER));
+        client.endpoints.setLeader(leader);
+
+        CompletableFuture<Optional<Held>> again = CompletableFuture.supplyAsync(lock()::tryAcquire);
+        List<Sent> first = new ArrayList<>();
+        Await.until(() -> first.addAll(client.rest()));
+        first.get(0).respond(Response.problem(409, "lock_held", "not_applied", false));
+        List<Sent> later = new ArrayList<>();
+        Await.until(() -> {
+            later.addAll(run(10, request -> request.target.startsWith("/v1/locks") ? granted(201, "fence") : REVOKED));
+            return again.isDone();
+        });
+
+        assertThat(again.get()).isPresent();
+        assertThat(later.get(0).target).startsWith("/v1/leases/7?");
     }
 
     /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
