@@ -104,9 +104,10 @@ final class InstanceWorkload implements Workload {
                                 .flatMap(info -> Stream.concat(
                                         Stream.of(info.holder().remaining()),
                                         info.queue().stream().map(LockInfo.QueueEntry::remaining))),
-                        keys(operator).stream().map(key -> operator.leaseInfoAsync(key.lease())
-                                .handle((lease, ended) -> lease == null ? Duration.ZERO : lease.remaining())
-                                .join()))
+                        keys(operator).stream()
+                                .map(key -> operator.leaseInfoAsync(key.lease())
+                                        .handle((lease, ended) -> lease == null ? Duration.ZERO : lease.remaining())
+                                        .join()))
                 .toList();
         return hasHolder()
                 && registrations.stream().allMatch(Registration::isConfirmed)

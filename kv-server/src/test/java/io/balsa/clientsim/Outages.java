@@ -48,10 +48,12 @@ final class Outages {
 
     void runNext() throws Exception {
         // A restored cluster has one server.
-        List<Kind> kinds =
-                events.hasRestored() ? List.of(Kind.SLOW_LEADER, Kind.ALL_DOWN, Kind.PARTITION) : List.of(Kind.values());
+        List<Kind> kinds = events.hasRestored()
+                ? List.of(Kind.SLOW_LEADER, Kind.ALL_DOWN, Kind.PARTITION)
+                : List.of(Kind.values());
         Kind kind = kinds.get(random.nextInt(kinds.size()));
-        long millis = random.nextInt(3) == 0 ? 1_000L + random.nextInt(3_000) : TTL_MILLIS + 2_000 + random.nextInt(6_000);
+        long millis =
+                random.nextInt(3) == 0 ? 1_000L + random.nextInt(3_000) : TTL_MILLIS + 2_000 + random.nextInt(6_000);
         try (BalsaClient operator = Clusters.operator(events.server())) {
             if (!instances.settle(operator)) {
                 return;
@@ -147,7 +149,9 @@ final class Outages {
         if (leaseTime.proposedMillis() - begin > TTL_MILLIS + LeaseTime.STEP_MILLIS) {
             world.check(
                     world.time.runUntil(
-                            () -> entriesToKeep(instances.queueEntries(operator), operator).isEmpty(), 3_000),
+                            () -> entriesToKeep(instances.queueEntries(operator), operator)
+                                    .isEmpty(),
+                            3_000),
                     Property.UNRENEWED_LEASE_ENDS,
                     "no expiry of " + entriesToKeep(instances.queueEntries(operator), operator));
         }

@@ -309,14 +309,22 @@ final class LockCommandTest {
         List<String> entries;
         try (Held held = lock.acquire(LATE_MAX)) {
             for (String command : List.of("lock", "elect")) {
-                balsa(command, held.name(), "--ttl=" + ttl.toSeconds() + "s", "--", "sh", "-c", "echo fence-$BALSA_FENCE.");
+                balsa(
+                        command,
+                        held.name(),
+                        "--ttl=" + ttl.toSeconds() + "s",
+                        "--",
+                        "sh",
+                        "-c",
+                        "echo fence-$BALSA_FENCE.");
             }
-            entries = await()
-                    .atMost(LATE_MAX)
-                    .until(() -> lock.info().orElseThrow().queue(), queue -> queue.size() == 2)
-                    .stream()
-                    .map(entry -> "fence-" + entry.lease() + ".")
-                    .toList();
+            entries =
+                    await()
+                            .atMost(LATE_MAX)
+                            .until(() -> lock.info().orElseThrow().queue(), queue -> queue.size() == 2)
+                            .stream()
+                            .map(entry -> "fence-" + entry.lease() + ".")
+                            .toList();
             cluster.servers().forEach(ServerProcess::pause);
             Thread.sleep(ttl.plusSeconds(1).toMillis());
             cluster.servers().forEach(ServerProcess::resume);

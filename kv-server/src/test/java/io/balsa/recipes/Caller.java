@@ -149,7 +149,11 @@ final class Caller {
                 if (registration.isConfirmed()) {
                     event.complete(OK);
                 }
-                registration.lastError().map(BalsaException::code).filter("forbidden"::equals).ifPresent(event::complete);
+                registration
+                        .lastError()
+                        .map(BalsaException::code)
+                        .filter("forbidden"::equals)
+                        .ifPresent(event::complete);
             });
         }
     }

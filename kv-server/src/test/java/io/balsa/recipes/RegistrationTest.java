@@ -145,7 +145,7 @@ final class RegistrationTest {
             assertThat(awaitKey("script/a").lease()).isEqualTo(first.lease());
             client.endLease(first.lease());
             assertThat(awaitKey("script/a").lease()).isGreaterThan(first.lease());
-            assertThat(log).isEmptyFile();
+            assertThat(Files.readAllLines(log)).isNotEmpty().allMatch(line -> line.contains("no server is available"));
 
             long foreign = client.put("script/a", "theirs").modRevision();
             eventually(() -> Files.readString(log).contains("another writer"));

@@ -21,6 +21,9 @@ final class TermsTest {
 
         assertThat(terms.violations())
                 .containsExactly(
-                        "2 began during 1", "2 began after 2", "1 is alive after its loss", "2 is alive after its loss");
+                        "2 began during 1",
+                        "2 began after 2",
+                        "1 is alive after its loss",
+                        "2 is alive after its loss");
     }
 }

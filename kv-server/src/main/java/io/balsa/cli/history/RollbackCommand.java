@@ -78,10 +78,9 @@ public final class RollbackCommand extends ClientCommand {
 
     @Option(
             names = "--files",
-            description =
-                    "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
-                            + " Spring applications wait for the last one. A revision at which a push or"
-                            + " rollback was incomplete is rejected.")
+            description = "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
+                    + " Spring applications wait for the last one. A revision at which a push or"
+                    + " rollback was incomplete is rejected.")
     private boolean files;
 
     private long skipped;

@@ -17,7 +17,8 @@ final class OutageTest {
     @Tag("slow")
     void idleInstancesBackOffAndKeepTheirEntriesWhileAllServersAreDown(@TempDir Path work) throws Exception {
         ClientBuild client = new ClientBuild("current", OutageTest.class.getClassLoader());
-        try (Servers servers = new Servers(new Build("current", ServerProcess.java()), work, "down", LocalNode.STEADY)) {
+        try (Servers servers =
+                new Servers(new Build("current", ServerProcess.java()), work, "down", LocalNode.STEADY)) {
             Figures figures =
                     Row.idle(Fault.DOWN, 20).run(servers, List.of(client)).get(0);
 
