@@ -141,6 +141,7 @@ final class ImportedSources {
     }
 
     /** Applies a plan, and returns the one that reverts it. */
+    @SuppressWarnings("ArgumentSelectionDefectChecker") // The reverse plan swaps before and after.
     Plan install(Plan plan, MutablePropertySources all) {
         List<String> order = List.copyOf(plan.after.keySet());
         List<String> changed = Stream.concat(order.stream(), plan.before.keySet().stream())
