@@ -55,8 +55,9 @@ class ConfigRepetitionIT {
     private void derive(Function<ConfigurableEnvironment, Object> value) {
         OwnPostProcessor.later = environment -> {
             runs.incrementAndGet();
-            newest.set(new MapPropertySource("own", Map.of("derived", value.apply(environment))));
-            environment.getPropertySources().addFirst(newest.get());
+            PropertySource<?> own = new MapPropertySource("own", Map.of("derived", value.apply(environment)));
+            newest.set(own);
+            environment.getPropertySources().addFirst(own);
         };
     }
 
