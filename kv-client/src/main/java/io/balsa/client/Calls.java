@@ -192,6 +192,10 @@ final class Calls implements AutoCloseable {
         this.leases = new Leases(this, clock, threads, observers, supervisor);
         endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(new ClusterSurvey(endpoints, transport, clock, this::clusterReplaced)::met);
+        supervise(discovery);
+    }
+
+    private void supervise(MemberDiscovery discovery) {
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {
             @Override
