@@ -101,6 +101,7 @@ public final class MemberDiscovery {
     private void refresh() {
         if (timer.nanoTime() - notBeforeNanos >= 0 && refreshing.compareAndSet(false, true)) {
             notBeforeNanos = timer.nanoTime() + PAUSE_NANOS_MIN;
+            dueNanos = timer.nanoTime() + INTERVAL.toNanos();
             queryNext(new HashSet<>());
         }
     }
