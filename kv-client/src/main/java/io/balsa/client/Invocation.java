@@ -509,7 +509,8 @@ final class Invocation<T> {
         }
         // A turn that came too close to the deadline would be wasted, so the call's owner then waits for it instead.
         long spareNanos = overdue.isEmpty() ? call.options().deadline().toNanos() / 4 : 0;
-        Runnable cancelEnd = schedule(this::deadlinePassed, timeLeft().toNanos() - spareNanos);
+        Runnable cancelEnd = schedule(
+                () -> end("deadline", "no server is available"), timeLeft().toNanos() - spareNanos);
         Runnable cancelRetry = job.retry(TimeLimit.FOREVER, () -> guarded(this::attemptNext));
         cancelPhaseTimer = () -> {
             cancelEnd.run();
@@ -643,8 +644,9 @@ final class Invocation<T> {
         if (operation.isRenewal()) {
             shared.pacer.responded(attempt.endpoint(), shared.timer.nanoTime() - attempt.sentAtNanos);
         }
-        if (needsQuorum()
-                && (verdict.step() == Step.SUCCEED || (verdict.step() == Step.FAIL && outcome.isOwnRejection()))) {
+        // A server without a leader also rejects a bad request or bad credentials.
+        boolean isDecided = verdict.step() == Step.FAIL && outcome.isOwnRejection() && reply.status() > 403;
+        if (needsQuorum() && (verdict.step() == Step.SUCCEED || isDecided)) {
             shared.pacer.succeeded();
         }
         if (verdict.step() == Step.SUCCEED) {
@@ -699,11 +701,23 @@ final class Invocation<T> {
             case FOLLOW_REDIRECT -> redirected(endpoint, ((Outcome.Redirect) Objects.requireNonNull(outcome)).leader());
             case TRY_NEXT_SERVER -> attemptNext();
             case EXCLUDE_SERVER -> exclude(endpoint, giveUp);
-            case BACK_OFF -> pause(delay);
+            case BACK_OFF -> backOff(endpoint, delay);
             case RELOAD_TOKEN -> reloadToken(attempt, giveUp);
             case REFRESH_REVISION -> searchLeader(found -> pause(Duration.ZERO));
             case FAIL, SUCCEED -> giveUp.run();
         }
+    }
+
+    /** Turns are rare, so a paced call first tries the other servers, in case only this one has no leader. */
+    private void backOff(Endpoint endpoint, Duration retryAfter) {
+        if (!isPaced() || !retryAfter.isZero()) {
+            pause(retryAfter);
+            return;
+        }
+        synchronized (this) {
+            triedThisRound.add(endpoint);
+        }
+        attemptNext();
     }
 
     private void resend(OpenAttempt rejected) {

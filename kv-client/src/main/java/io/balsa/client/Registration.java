@@ -136,27 +136,30 @@ public final class Registration implements AutoCloseable {
             KeyValue found = seen.entry;
             boolean isPredecessor = mayTakeOver && found != null && found.lease() != 0 && hasOwnValue(found);
             if (found == null || (isPredecessor && found.lease() != own.id())) {
-                write(waiter, own, found == null ? Precondition.ABSENT : Precondition.at(found.modRevision()));
-                return;
-            }
-            mayTakeOver = false;
-            if (isOwn(found, own)) {
+                if (write(waiter, own, found == null ? Precondition.ABSENT : Precondition.at(found.modRevision()))) {
+                    return;
+                }
+            } else if (isOwn(found, own)) {
+                mayTakeOver = false;
                 errors.clear();
             } else {
+                mayTakeOver = false;
                 String message = this + ": another writer has set the key at revision " + found.modRevision();
                 errors.retrying(new PreconditionFailedException(message, List.of(), found.modRevision(), null));
             }
         }
     }
 
-    private void write(Waiter waiter, RenewingLease own, Precondition condition) {
+    /** Returns false if the key has changed meanwhile, which the watch is about to report. */
+    private boolean write(Waiter waiter, RenewingLease own, Precondition condition) {
         CallOptions options = calls.options(CallOption.lease(own), CallOption.exactlyOnce());
         try {
             waiter.call(KeyCalls.put("register", key, value, condition, options));
+            mayTakeOver = false;
+            return true;
         } catch (PreconditionFailedException changed) {
-            // The watch is about to report the other write.
+            return false;
         }
-        mayTakeOver = false;
     }
 
     private boolean hasOwnValue(KeyValue entry) {

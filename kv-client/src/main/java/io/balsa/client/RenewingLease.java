@@ -285,11 +285,17 @@ final class RenewingLease extends Supervisor.Task implements Lease {
                 tellResumer(null);
             } else {
                 failed(failure);
-                leases.schedule(remaining(), () -> tellResumer(failure));
+                if (isResumable()) {
+                    leases.schedule(remaining(), () -> tellResumer(failure));
+                }
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
         }
+    }
+
+    private synchronized boolean isResumable() {
+        return resumer != null && endReason == null;
     }
 
     private void tellResumer(@Nullable Throwable failure) {

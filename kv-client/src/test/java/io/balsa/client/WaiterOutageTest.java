@@ -102,9 +102,9 @@ final class WaiterOutageTest {
         sent.addAll(run(200, request -> NO_LEADER));
         assertThat(errors.last()).get().asString().contains("no_leader");
         sent.addAll(run(110_000, request -> NO_LEADER));
-        assertThat(sent).hasSizeLessThan(60);
+        assertThat(sent).hasSizeLessThan(110);
 
-        sent.addAll(run(3_700, this::onceFree));
+        sent.addAll(run(3_700, request -> request.endpoint.equals(leader) ? NO_LEADER : onceFree(request)));
 
         assertThat(held.get().fence()).isEqualTo(7);
         assertThat(held.get().isAlive()).isTrue();
