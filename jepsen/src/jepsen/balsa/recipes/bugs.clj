@@ -34,8 +34,8 @@
   [file snippet replacement]."
   {"a failed renewal extends the lease"
    ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
-   [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]
-    ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
+   [["client/RenewingLease.java" "Math.min(CALL_NANOS_MAX," "Math.min(quarterNanos / 2,"]
+    ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos, false);"]]
 
    "a holder resumes its lost lease"
    [["client/RenewingLease.java" "resumer = isAlive ? null : resumer;" ""]]

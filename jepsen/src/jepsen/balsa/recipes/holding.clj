@@ -126,7 +126,8 @@
 
 (defn- use!
   "Tells the holder to write twice and then release its grant. Injects a [:holding …] fault, if the operation has one; a
-  killed holder stops after the first write, and one that waits for an outage writes more often. Returns the grant with its :writes and release time (:gave)."
+  killed holder stops after the first write, and one that waits for an outage writes more often. Returns the grant with its
+  :writes and release time (:gave)."
   [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
   (let [kind (when (= :holding stage) kind)
         stay? (contains? #{:pause :cut :drop :outage} kind)
@@ -150,8 +151,8 @@
 
 (defn- hold!
   "Acquires, uses and releases a grant. Returns the completed operation. If the application was paused or disconnected while
-  holding the grant, or has waited for an outage, it then tries to acquire a second grant. That attempt is recorded as :again.
-  In an election, the holder remains a candidate between the two grants."
+  holding the grant, or has waited for an outage, it then tries to acquire a second grant. That attempt is recorded as
+  :again. In an election, the holder remains a candidate between the two grants."
   [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
   (Thread/sleep (long (or begin-ms 0)))
   (let [app (host/program! host)

@@ -25,13 +25,16 @@ final class ClientBugs {
                         .by(
                                 new Bug.Patch(
                                         LEASE, "if (endReason == null) {\n            disarm", "{\n            disarm"),
+                                new Bug.Patch(LEASE, "hasEnded() || nowNanos", "nowNanos"),
+                                new Bug.Patch(LEASE, "if (!hasEnded()) {\n                // Retry", "{\n// Retry"),
+                                new Bug.Patch(LEASE, "? remaining() :", "? remaining().plusMillis(500) :"),
                                 new Bug.Patch(
                                         LEASE,
-                                        "left = remaining().toNanos();",
-                                        "left = remaining().toNanos() + 500_000_000;"),
+                                        "disarm.run();\n            }\n            leases.ended",
+                                        "}\nleases.ended"),
                                 new Bug.Patch(
                                         LEASE,
-                                        "        if (isAlive()) {\n            renewedAtNanos",
+                                        "        if (!hasEnded()) {\n            renewedAtNanos",
                                         "        endReason = null;\n        {\n            renewedAtNanos")),
                 tested(
                                 "leadership is released while its task still runs",

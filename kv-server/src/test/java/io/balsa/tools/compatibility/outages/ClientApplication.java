@@ -10,6 +10,7 @@ import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,7 +64,7 @@ public final class ClientApplication implements Application {
             isWritten.set(held::isAlive);
             new CountDownLatch(1).await();
         });
-        return () -> isWritten.get().getAsBoolean();
+        return () -> Objects.requireNonNull(isWritten.get()).getAsBoolean();
     }
 
     @Override

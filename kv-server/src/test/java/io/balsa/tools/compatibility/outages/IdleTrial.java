@@ -154,9 +154,9 @@ final class IdleTrial {
 
     /** Watches for more than a TTL, so that every lease that is no longer renewed expires. */
     private static void recover(List<IdleTrial> trials, Servers servers) throws IOException, InterruptedException {
-        long back = System.nanoTime();
         try (BalsaClient operator = servers.operator()) {
             trials.forEach(trial -> operator.put(trial.prefix + "config/after", ""));
+            long back = System.nanoTime(); // A leader is back once it commits writes.
             Build.await("the instances are confirmed again", () -> {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 for (IdleTrial trial : trials) {
@@ -166,9 +166,13 @@ final class IdleTrial {
                     }
                 }
                 double seconds = Figures.secondsSince(back);
+                // The control never removes its abandoned entries, so only the last build gets time for that.
                 return seconds > 4 * TTL.toSeconds()
                         || (seconds > TTL.toSeconds() + 1
-                                && trials.stream().allMatch(trial -> trial.confirmedSeconds != NO_LIMIT));
+                                && trials.stream().allMatch(trial -> trial.confirmedSeconds != NO_LIMIT)
+                                && trials.get(trials.size() - 1)
+                                        .abandoned(operator)
+                                        .isEmpty());
             });
             trials.forEach(trial -> trial.recordRecovery(operator, Figures.secondsSince(back)));
         }
@@ -192,12 +196,7 @@ final class IdleTrial {
 
         long failed = attempts.stream().filter(attempt -> !attempt.join()).count();
         figures.count("acquisitions that failed", (double) failed, NO_LIMIT, "");
-        figures.none(
-                "holders and waiters left by them",
-                Stream.<Object>concat(
-                                operator.locks(prefix + "free/").stream().map(Holder::name),
-                                entries(operator, "held").stream().skip(1))
-                        .toList());
+        figures.none("holders and waiters left by them", abandoned(operator));
         figures.none(
                 "addresses that bypass the proxies",
                 missing(
@@ -207,6 +206,13 @@ final class IdleTrial {
                         proxies.urls()));
         figures.count("not confirmed in the end", isConfirmed(operator, "after") ? 0 : 1, 0, "");
         figures.time("seconds until confirmed again", Math.min(confirmedSeconds, seconds), CONFIRMED_SECONDS_MAX, "");
+    }
+
+    private List<Object> abandoned(BalsaClient operator) {
+        return Stream.<Object>concat(
+                        operator.locks(prefix + "free/").stream().map(Holder::name),
+                        entries(operator, "held").stream().skip(1))
+                .toList();
     }
 
     /** Returns the revisions at which the keys were created. */

@@ -21,14 +21,30 @@ import java.util.regex.Pattern;
  * 0.8.0, which is the control, must exceed one wherever {@link Row#failsTheControl} expects it.
  */
 public final class OutageComparison {
-    /** Idle instances mostly wait, so several clusters can share two cores. */
-    private static final int CLUSTERS = 4;
+    /** Rows that can run at the same time on two cores, on this many clusters. */
+    private enum Phase {
+        /** The election timeout outlasts short stalls, and leaves a waiter most of its 5 s. */
+        RUNNING_CLUSTER(3, "--election-ms=1000-1500"),
+        /** The restarts and the control's retries need so much CPU that they would disturb the other rows. */
+        STOPPED_CLUSTER(3, "--election-ms=2000-3000"),
+        /** The default timeouts shrink to these on a steady network. Longer ones would hide a slow client. */
+        FAILOVER(1, "--preset=lan");
 
-    /** Outlasts the stalls that restarts in the other clusters cause. */
-    private static final String SHARED_TIMEOUTS = "--election-ms=1000-1500";
+        final int clusters;
+        final String timeouts;
 
-    /** The timeouts to which the default shrinks on a steady network. Longer ones would hide a slow client. */
-    private static final String FAILOVER_TIMEOUTS = "--preset=lan";
+        Phase(int clusters, String timeouts) {
+            this.clusters = clusters;
+            this.timeouts = timeouts;
+        }
+
+        static Phase of(Row row) {
+            if (row.kind() == Row.Kind.PUT) {
+                return FAILOVER;
+            }
+            return row.fault().stopsTheCluster() ? STOPPED_CLUSTER : RUNNING_CLUSTER;
+        }
+    }
 
     private static final String LINE = "%-48s%12s%12s%8s";
 
@@ -71,8 +87,9 @@ public final class OutageComparison {
                         new ClientBuild(arguments[3], ClientLoader.of(Path.of(arguments[4]), Application.class)),
                         new ClientBuild("current", ClientLoader.of(jar, Application.class))),
                 arguments[5].equals("timed-outages"));
-        comparison.run(rows.stream().filter(row -> row.kind() != Row.Kind.PUT).toList(), CLUSTERS, SHARED_TIMEOUTS);
-        comparison.run(rows.stream().filter(row -> row.kind() == Row.Kind.PUT).toList(), 1, FAILOVER_TIMEOUTS);
+        for (Phase phase : Phase.values()) {
+            comparison.run(rows.stream().filter(row -> Phase.of(row) == phase).toList(), phase);
+        }
         comparison.findings.forEach(System.out::println);
         long failed = comparison.findings.stream()
                 .filter(finding -> finding.startsWith("FAILED"))
@@ -81,28 +98,32 @@ public final class OutageComparison {
         System.exit(failed == 0 ? 0 : 1);
     }
 
-    private void run(List<Row> rows, int clusters, String timeouts) throws Exception {
+    private void run(List<Row> rows, Phase phase) throws Exception {
         Queue<Row> left = new ConcurrentLinkedQueue<>(rows);
         Callable<Boolean> worker = () -> {
+            // Rows share a cluster, because starting one disturbs the others. One that throws leaves it in an unknown
+            // state.
             for (Row row = left.poll(); row != null; row = left.poll()) {
-                try (Servers servers = new Servers(server, work, row.name().replace('/', '-'), timeouts)) {
-                    report(row, row.run(servers, builds));
+                try (Servers servers = new Servers(server, work, row.name().replace('/', '-'), phase.timeouts)) {
+                    for (; row != null; row = left.poll()) {
+                        report(row, row.run(servers, builds));
+                    }
                 } catch (Exception | AssertionError failure) {
-                    abort(row, failure);
+                    abort(String.valueOf(row), failure);
                 }
             }
             return true;
         };
-        ExecutorService threads = Executors.newFixedThreadPool(clusters);
-        for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(clusters, worker))) {
+        ExecutorService threads = Executors.newFixedThreadPool(phase.clusters);
+        for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(phase.clusters, worker))) {
             done.get();
         }
         threads.shutdown();
     }
 
-    private synchronized void abort(Row row, Throwable failure) {
+    private synchronized void abort(String row, Throwable failure) {
         failure.printStackTrace(System.out);
-        findings.add("FAILED " + row.name() + ": " + failure);
+        findings.add("FAILED " + row + ": " + failure);
     }
 
     private synchronized void report(Row row, List<Figures> results) {
