@@ -1268,7 +1268,7 @@ public final class BalsaClient implements AutoCloseable {
      * Keeps a key present until the registration or this client is closed, with a TTL of 15 seconds. This method does not
      * wait for the first write; see {@link Registration#isConfirmed}.
      *
-     * @param key the key, which needs the permissions {@code read}, {@code write} and {@code watch}
+     * @param key the key, which needs the permissions {@code write} and {@code watch}
      * @param value the value, such as this process's address
      * @return the registration; close it to remove the key
      * @throws NotAppliedException if the client is closed

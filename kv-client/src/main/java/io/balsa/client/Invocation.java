@@ -475,16 +475,21 @@ final class Invocation<T> {
         long left = endNanos - nowNanos;
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
-        long deadline = call.options().deadline().toNanos();
-        long share = operation.isRenewal()
-                ? shared.pacer.timeoutNanos(attempt.endpoint(), deadline - left, deadline)
-                : left / 2;
-        long nanos = Math.max(share, nanosMin);
+        long nanos =
+                Math.max(operation.isRenewal() ? renewalTimeoutNanos(attempt.endpoint(), left) : left / 2, nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
         } else {
             armDeadline();
         }
+    }
+
+    /** A single address may be a balancer, where only many short attempts get past a server that hangs. */
+    private long renewalTimeoutNanos(Endpoint server, long leftNanos) {
+        long deadlineNanos = call.options().deadline().toNanos();
+        return endpoints.hasSeveral()
+                ? shared.pacer.timeoutNanos(server, shared.pacer.ageNanos(deadlineNanos - leftNanos), deadlineNanos)
+                : shared.pacer.timeoutNanos(server, 0, leftNanos);
     }
 
     /** Schedules a step of this call, and returns an action that cancels it. */
@@ -641,7 +646,7 @@ final class Invocation<T> {
             verdict = fate.onResponse(attempt.sending, reply, outcome);
         }
         endpoints.responded(attempt.endpoint(), reply, wantsLeader());
-        if (operation.isRenewal()) {
+        if (operation.isRenewal() || operation.grantsLease()) {
             shared.pacer.responded(attempt.endpoint(), shared.timer.nanoTime() - attempt.sentAtNanos);
         }
         // A server without a leader also rejects a bad request or bad credentials.

@@ -159,6 +159,13 @@ public final class Registration implements AutoCloseable {
             return true;
         } catch (PreconditionFailedException changed) {
             return false;
+        } catch (NotAppliedException rejected) {
+            if (!rejected.code().equals("lease_not_found")) {
+                throw rejected;
+            }
+            own.markGone();
+            own.lose(String.valueOf(rejected.getMessage()));
+            return true;
         }
     }
 

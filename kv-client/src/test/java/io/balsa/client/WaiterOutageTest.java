@@ -143,7 +143,8 @@ final class WaiterOutageTest {
         run(20_000, request -> NO_LEADER);
         client.calls.pacer().succeeded();
 
-        List<Sent> sent = run(25_000, request -> isPoll(request) ? onceFree(request) : null);
+        List<Sent> sent =
+                run(30_000, request -> isPoll(request) ? onceFree(request) : isRenewal(request) ? null : NO_LEADER);
 
         assertThat(held).isNotDone();
         assertThat(sent).anyMatch(request -> request.target.startsWith("/v1/leases/7?"));
@@ -264,6 +265,27 @@ final class WaiterOutageTest {
         assertThat(sent).anyMatch(request -> isPoll(request) && !request.endpoint.equals(leader));
         assertThat(sent).allMatch(request -> isPoll(request) || isRenewal(request));
         assertThat(held.get().fence()).isEqualTo(7);
+    }
+
+    @Test
+    void aPromptLockRequestEndsTheLongTimeoutsOfAServerThatWasSlow() throws Exception {
+        client.calls.pacer().responded(leader, Duration.ofSeconds(6).toNanos());
+        CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
+
+        assertThat(run(4_900, request -> request.endpoint.equals(leader) ? null : onceFree(request)))
+                .anyMatch(request -> isPoll(request) && !request.endpoint.equals(leader));
+        assertThat(held.get().fence()).isEqualTo(7);
+    }
+
+    @Test
+    void holderBehindABalancerTriesOftenBeforeItsLoss() {
+        try (ScriptedCalls single = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
+            single.calls
+                    .leases()
+                    .startRenewing(new LeaseCalls.Granted(7, Duration.ofSeconds(5)), single.calls.cluster(), 0);
+            single.advanceMillis(3_300);
+            assertThat(single.rest()).hasSizeGreaterThanOrEqualTo(6);
+        }
     }
 
     /** Behind a balancer, the poll and the renewals can reach different servers. */

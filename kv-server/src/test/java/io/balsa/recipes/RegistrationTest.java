@@ -61,7 +61,7 @@ final class RegistrationTest {
     @Test
     void keyReturnsAfterADeleteAndAfterARevocationAndEndsWithItsClient() {
         try (BalsaClient own = node.client().build()) {
-            Registration registration = own.register("returns", "10.0.0.7", Duration.ofSeconds(4));
+            Registration registration = own.register("returns", "10.0.0.7", HOUR);
             long lease = awaitKey("returns").lease();
 
             client.delete("returns");

@@ -76,12 +76,16 @@ public final class RetryPacer {
 
     /**
      * Returns how long a renewal waits for a server before it also tries another. That grows with the server's last
-     * response time and with the age of the renewal or the backoff, up to half of the renewal's deadline.
+     * response time and with {@code ageNanos}, up to half of the renewal's deadline.
      */
-    public synchronized long timeoutNanos(Endpoint server, long elapsedNanos, long deadlineNanos) {
-        long ageNanos = Math.max(elapsedNanos, isBackingOff ? timer.nanoTime() - backoffSinceNanos : 0);
+    public long timeoutNanos(Endpoint server, long ageNanos, long deadlineNanos) {
         long grown = 2 * Math.max(ageNanos, slowNanos.getOrDefault(server, 0L));
         return Math.min(deadlineNanos / 2, Math.max(grown, Math.min(TIMEOUT_NANOS, deadlineNanos / 4)));
+    }
+
+    /** Returns the age of a renewal, or that of the backoff if it is older. */
+    public synchronized long ageNanos(long elapsedNanos) {
+        return Math.max(elapsedNanos, isBackingOff ? timer.nanoTime() - backoffSinceNanos : 0);
     }
 
     /** Returns how long to allow for a request on a new connection, which takes up to four round trips. */

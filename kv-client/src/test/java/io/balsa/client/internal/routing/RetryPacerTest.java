@@ -165,6 +165,7 @@ final class RetryPacerTest {
     }
 
     private long timeoutMillis(Endpoint server, long elapsedMillis, long deadlineMillis) {
-        return pacer.timeoutNanos(server, elapsedMillis * 1_000_000, deadlineMillis * 1_000_000) / 1_000_000;
+        return pacer.timeoutNanos(server, pacer.ageNanos(elapsedMillis * 1_000_000), deadlineMillis * 1_000_000)
+                / 1_000_000;
     }
 }
