@@ -20,11 +20,17 @@ public final class Budgets {
     private final ResponseMemory memory;
 
     final Admission admission;
-    final ConnectionReserve reserve = new ConnectionReserve();
+    final ConnectionReserve reserve;
+
+    /** Creates the budgets with a reserve of the usual size. */
+    public Budgets(PortLimits limits, Metrics metrics) {
+        this(limits, ConnectionReserve.SIZE, metrics);
+    }
 
     /** Creates the budgets and registers their gauges. */
-    public Budgets(PortLimits limits, Metrics metrics) {
+    public Budgets(PortLimits limits, int reserveSize, Metrics metrics) {
         this.limits = limits;
+        reserve = new ConnectionReserve(reserveSize);
         clients = new ClientLimiters(limits.perClient());
         admission = new Admission(limits.inFlightRequestsMax(), limits.inFlightBytesMax(), refusals);
         memory = new ResponseMemory(limits.responseBytesMax(), refusals);

@@ -12,7 +12,7 @@ import java.util.Set;
  * whose client then connects again. Thread-safe.
  */
 public final class ConnectionReserve {
-    /** Large enough that a probe can send its request before a crowd of reconnecting clients displaces it. */
+    /** The usual size, at which a probe can send its request before a crowd of reconnecting clients displaces it. */
     public static final int SIZE = 512;
 
     /** The connections that can be displaced, oldest first, with the actions that close them. */
@@ -20,16 +20,20 @@ public final class ConnectionReserve {
 
     private final Set<ClientBudget> kept = new HashSet<>();
 
-    ConnectionReserve() {}
+    private final int size;
+
+    ConnectionReserve(int size) {
+        this.size = size;
+    }
 
     /** Adds a connection. Returns false if all connections in the reserve are being kept. */
     boolean enter(ClientBudget connection, Runnable close) {
         Runnable displace = () -> {};
         synchronized (this) {
-            if (kept.size() >= SIZE) {
+            if (kept.size() >= size) {
                 return false;
             }
-            if (displaceable.size() + kept.size() >= SIZE) {
+            if (displaceable.size() + kept.size() >= size) {
                 displace = displaceable.remove(displaceable.keySet().iterator().next());
             }
             displaceable.put(connection, () -> {

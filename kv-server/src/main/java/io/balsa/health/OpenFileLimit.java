@@ -7,6 +7,7 @@ public record OpenFileLimit(String files) {
     /** The file descriptors for files, peer connections and the reserve of client connections. */
     public static final int OTHER_FILES = 1_000;
 
+    private static final int OTHER_FILES_MIN = 200;
     private static final int CONNECTIONS_MIN = 12_000;
 
     public static Optional<OpenFileLimit> of(ControlGroup group) {
@@ -17,13 +18,18 @@ public record OpenFileLimit(String files) {
                 .findFirst();
     }
 
-    /** Returns the number of client connections that the limit allows. Even a limit of 1,024 leaves them a third. */
+    /** Returns the number of client connections that the limit allows. */
     public long connections() {
-        if (files.equals("unlimited")) {
-            return Long.MAX_VALUE;
-        }
-        long limit = Long.parseLong(files);
-        return Math.max(limit - OTHER_FILES, limit / 3);
+        return Math.max(1, limit() - otherFiles());
+    }
+
+    /** Returns the file descriptors that are kept for other uses. A low limit keeps fewer than {@link #OTHER_FILES}. */
+    public int otherFiles() {
+        return (int) Math.max(OTHER_FILES_MIN, Math.min(OTHER_FILES, limit() / 4));
+    }
+
+    private long limit() {
+        return files.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(files);
     }
 
     /** Returns a finding if the limit is too low for a server. */

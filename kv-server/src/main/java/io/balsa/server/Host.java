@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.admission.ConnectionReserve;
 import io.balsa.health.ControlGroup;
 import io.balsa.health.OpenFileLimit;
 import io.balsa.logging.LogQueue;
@@ -23,11 +24,16 @@ public record Host(long memoryBytes, PrintStream console, Runnable onFatalError,
     }
 
     ConnectionCapacity connectionCapacity() {
-        return new ConnectionCapacity(
-                memoryBytes,
-                OpenFileLimit.of(new ControlGroup(Path.of("/"), "self"))
-                        .map(OpenFileLimit::connections)
-                        .orElse(Long.MAX_VALUE));
+        return new ConnectionCapacity(memoryBytes, openFiles().connections());
+    }
+
+    /** Returns the size of the {@link ConnectionReserve}, which gets about half of the other open files. */
+    int reserveSize() {
+        return ConnectionReserve.SIZE * openFiles().otherFiles() / OpenFileLimit.OTHER_FILES;
+    }
+
+    private static OpenFileLimit openFiles() {
+        return OpenFileLimit.of(new ControlGroup(Path.of("/"), "self")).orElse(new OpenFileLimit("unlimited"));
     }
 
     int connectionsMax(ServerConfig config) {

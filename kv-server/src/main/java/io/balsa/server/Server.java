@@ -171,7 +171,7 @@ public final class Server implements AutoCloseable {
         HttpConfig httpConfig = httpConfig();
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
-        shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), metrics));
+        shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), host.reserveSize(), metrics));
         api = api(forwarding, recordHolders(core, loop));
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString(), config.dataDirectory()));

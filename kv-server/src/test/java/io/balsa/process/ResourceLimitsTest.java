@@ -3,6 +3,7 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.api.RawConnection;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,12 +41,36 @@ final class ResourceLimitsTest {
                     .contains("serves HTTP", "too little address space", "the limit on open files is 1024");
             assertSucceeds("put", "k", "v", "--endpoints=" + server.http(), "--timeout=60s");
             assertSucceeds("backup", backup, "--endpoints=" + server.http(), "--timeout=60s");
+            assertServesACrowd(port);
         } finally {
             server.kill();
         }
         assertSucceeds("shrink", data);
         assertSucceeds("recover", data, raft, "--yes");
         assertSucceeds("restore", backup, "--id=n1", raft, data + "-restored");
+    }
+
+    /** Opens more connections than the server has files. Most are admitted, and the others displace each other. */
+    private static void assertServesACrowd(int port) throws IOException {
+        List<RawConnection> crowd = new ArrayList<>();
+        try {
+            for (int i = 0; i < 1_100; i++) {
+                crowd.add(new RawConnection(port));
+                String response = crowd.get(i)
+                        .send("GET /v1/watch?prefix=w HTTP/1.1\r\nHost: h\r\nAccept: text/event-stream\r\n\r\n")
+                        .readResponse();
+                assertThat(response).startsWith("HTTP/1.1 200 ");
+            }
+            try (RawConnection probe = new RawConnection(port)) {
+                assertThat(probe.send("GET /v1/limits HTTP/1.1\r\nHost: h\r\n\r\n")
+                                .readResponse())
+                        .contains("\"connections\":768");
+            }
+        } finally {
+            for (RawConnection wire : crowd) {
+                wire.close();
+            }
+        }
     }
 
     private static List<String> limited(String... arguments) {

@@ -64,7 +64,9 @@ final class ConnectionCapacityTest {
         "4096, --quota-mb=1, 3096",
         "4096, --max-connections=4000, 3096",
         "4096, --max-connections=3000, 3000",
-        "1024, --quota-mb=1, 341"
+        "2048, --quota-mb=1, 1536",
+        "1024, --quota-mb=1, 768",
+        "512, --quota-mb=1, 312"
     })
     void theOpenFilesLowerASettingAndTheDefaultOfAnEmbeddedServer(String files, String option, int expected)
             throws IOException {
