@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -268,9 +269,15 @@ final class Dispatcher {
         }
     }
 
-    /** Unlike most HTTP libraries, the Java client does not name itself. It names its cluster after one response. */
+    /**
+     * Returns whether a request comes directly from the Java client, which names its cluster after one response. Python
+     * and Node.js omit {@code User-Agent} too, but they and the proxies spell both of these names in the same style.
+     */
     private static boolean isFromJavaClient(HttpHeaders headers) {
-        return headers.contains("Raft-Cluster") && !headers.contains(HttpHeaderNames.USER_AGENT);
+        List<String> names = headers.entries().stream().map(Map.Entry::getKey).toList();
+        return names.contains("host")
+                && names.contains("Raft-Cluster")
+                && !headers.contains(HttpHeaderNames.USER_AGENT);
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */

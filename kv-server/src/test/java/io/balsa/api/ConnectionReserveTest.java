@@ -32,7 +32,7 @@ final class ConnectionReserveTest {
         for (int i = 0; i < 2; i++) {
             String response = connect().send(request("GET /v1/kv/a")).readResponse();
             assertThat(response).startsWith("HTTP/1.1 404 ");
-            clusterHeader = response.replaceFirst("(?si).*(Raft-Cluster: .*?\r\n).*", "$1");
+            clusterHeader = response.replaceFirst("(?si).*Raft-Cluster(: .*?\r\n).*", "Raft-Cluster$1");
         }
     }
 
@@ -55,7 +55,7 @@ final class ConnectionReserveTest {
     }
 
     private String ofJavaClient(String line, String... headers) {
-        return request(line, clusterHeader, String.join("", headers));
+        return request(line, clusterHeader, String.join("", headers)).replace("Host:", "host:");
     }
 
     private String metrics() {
@@ -83,7 +83,11 @@ final class ConnectionReserveTest {
     void otherClientsAreServedOneRequestOnEveryRoute() throws IOException {
         for (String route : server.permissions.keySet()) {
             String line = route.replaceAll("\\{.*?}", "1");
-            for (String request : List.of(request(line), request(line, clusterHeader, "User-Agent: curl\r\n"))) {
+            for (String request : List.of(
+                    request(line),
+                    request(line, clusterHeader), // As from Python, Node.js or nginx.
+                    ofJavaClient(line).replace("Raft-Cluster:", "raft-cluster:"), // As from HAProxy.
+                    ofJavaClient(line, "User-Agent: other\r\n"))) {
                 assertThat(connect().send(request).readResponse())
                         .as(request)
                         .doesNotContain(REFUSED)
