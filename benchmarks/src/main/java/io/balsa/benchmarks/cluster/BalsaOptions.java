@@ -13,6 +13,10 @@ public final class BalsaOptions {
     @Option(names = "--jar", defaultValue = "kv-server/target/kv-server.jar", description = "Server jar.")
     private Path jar = Path.of("kv-server/target/kv-server.jar");
 
+    public Path jar() {
+        return jar;
+    }
+
     /** Returns the configuration for servers with these additional arguments. */
     public BalsaServers servers(List<String> arguments) {
         List<String> flags = Arrays.stream(javaOptions.split("\\s+"))

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -141,7 +143,8 @@ public final class BalsaServers implements ServerKind {
 
     @Override
     public boolean isLeader(Address member) {
-        return LEADS.matcher(Http.get(member.clientUrl() + "/v1/status")).find();
+        return LEADS.matcher(Http.get(member.clientUrl() + "/v1/status", credentials()))
+                .find();
     }
 
     @Override
@@ -159,7 +162,24 @@ public final class BalsaServers implements ServerKind {
     public boolean write(Address member) {
         return features.contains(Feature.ETCD_PORT)
                 ? EtcdServers.write(etcdUrl(member))
-                : !Http.put(member.clientUrl() + "/v1/kv/first", "1").isEmpty();
+                : !Http.put(member.clientUrl() + "/v1/kv/first", "1", credentials())
+                        .isEmpty();
+    }
+
+    /** Returns the names and values of the headers that authenticate a request, if the servers have a token. */
+    private String[] credentials() {
+        for (String argument : arguments) {
+            if (argument.startsWith("--operator-token=")) {
+                try {
+                    String token = Files.readString(Path.of(argument.substring(argument.indexOf('=') + 1)));
+                    // A redirect would drop the token.
+                    return new String[] {"Authorization", "Bearer " + token.strip(), "Raft-Forward", "true"};
+                } catch (IOException unreadable) {
+                    throw new UncheckedIOException(unreadable);
+                }
+            }
+        }
+        return new String[0];
     }
 
     /** Resolves the path of a class archive, because each server runs in its own directory. */

@@ -22,20 +22,21 @@ final class Http {
     private Http() {}
 
     /** Returns the body of a 2xx response, or an empty string on any failure. */
-    static String get(String url) {
-        return send(request(url).GET());
+    static String get(String url, String... headers) {
+        return send(request(url, headers).GET());
     }
 
     static String post(String url, String body) {
         return send(request(url).POST(BodyPublishers.ofString(body)));
     }
 
-    static String put(String url, String body) {
-        return send(request(url).PUT(BodyPublishers.ofString(body)));
+    static String put(String url, String body, String... headers) {
+        return send(request(url, headers).PUT(BodyPublishers.ofString(body)));
     }
 
-    private static HttpRequest.Builder request(String url) {
-        return HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
+    private static HttpRequest.Builder request(String url, String... headers) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
+        return headers.length == 0 ? request : request.headers(headers);
     }
 
     private static String send(HttpRequest.Builder request) {

@@ -2,40 +2,29 @@ package io.balsa.benchmarks.fleet;
 
 import io.balsa.benchmarks.fleet.HttpConnection.Reply;
 import io.balsa.benchmarks.fleet.Pools.Lane;
-import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of {@link JavaInstance} at the same times, but without its threads. Confined to its event loop. */
 final class BalsaInstance extends Instance {
     private static final long RENEWAL_NANOS = TTL.toNanos() / 4;
     private static final long TRUSTED_NANOS = TTL.toNanos() / 3 * 2;
-    private static final long RENEWAL_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
-    private static final long WRITE_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
-    private static final long WAIT_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(25);
-    private static final long POLL_SECONDS = 5;
-    private static final long WATCH_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    private static final Duration WAIT_DEADLINE = Duration.ofSeconds(50);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     private static final String TTL_JSON = "{\"ttl\":\"" + TTL.toSeconds() + "s\"}";
     private static final Pattern LEASE_ID = Pattern.compile("\"(?:lease|fence)\":(\\d+)");
-    private static final String WATCH = Router.request(
-            "GET /v1/watch?prefix=" + CONFIG + "&initial",
-            "",
-            "Accept: application/x-ndjson\r\n",
-            "Watch-Heartbeat: true\r\n");
 
     private final Router router;
     private boolean isWaiting;
-    /** The lease of the latest renewal, while that is in flight. */
-    private @Nullable Lease renewing;
+    private int renewalsInFlight;
 
     BalsaInstance(int number, int elections, Router router) {
         super(number, elections);
@@ -44,51 +33,44 @@ final class BalsaInstance extends Instance {
 
     @Override
     void start() {
-        watch(0, new Backoff(WATCH_PAUSE_NANOS_MAX));
+        new BalsaWatch(router, "prefix=" + CONFIG, this::onWatchData, isOpen -> watches = isOpen).connect();
+        new BalsaWatch(router, "key=" + REGISTRY + number, line -> {}, isOpen -> {}).connect();
         campaign();
         register();
-        var unused = router.loop.scheduleAtFixedRate(() -> router.poll(isWaiting), 1, POLL_SECONDS, TimeUnit.SECONDS);
+        router.arm(Duration.ofSeconds(1), this::poll);
     }
 
-    private void watch(int failures, Backoff backoff) {
-        HttpConnection connection = router.pools.connect(router.forWatch(failures));
-        connection.send(WATCH, true, reply -> {
-            if (!reply.isLast()) {
-                watches |= reply.body().contains("\"progress\"");
-                onWatchData(reply.body());
-                return;
-            }
-            connection.close();
-            Backoff next = watches ? new Backoff(WATCH_PAUSE_NANOS_MAX) : backoff;
-            watches = false;
-            var unused = router.after(
-                    router.forWatch(failures + 1) == router.forWatch(0) ? next.nextNanos(Duration.ZERO) : 0,
-                    () -> watch(failures + 1, next));
-        });
+    private void poll() {
+        router.poll(isWaiting);
+        router.arm(POLL_INTERVAL, this::poll);
     }
 
+    /** Repeats a write until a server responds. */
     private void write(String line, String body, Consumer<Reply> then) {
-        write(line, body, () -> true, then);
+        String request = router.pools.request(
+                line, body, "Content-Type: application/json\r\n", "Idempotency-Key: " + UUID.randomUUID() + "\r\n");
+        send(request, router.pacer.new Job(), then);
     }
 
-    private void write(String line, String body, BooleanSupplier isWanted, Consumer<Reply> then) {
-        String request = Router.request(
-                line, body, "Content-Type: application/json\r\n", "Idempotency-Key: " + UUID.randomUUID() + "\r\n");
-        router.call(
-                new Router.Call(Lane.MAIN, request, WRITE_ATTEMPT_NANOS, () -> Router.SILENCE_NANOS, isWanted, then));
+    private void send(String request, RetryPacer.Job job, Consumer<Reply> then) {
+        router.call(new Router.Call(Lane.MAIN, request, DEADLINE, job, reply -> {
+            if (reply.status() == 0) {
+                job.retry(TimeLimit.FOREVER, () -> send(request, job, then));
+            } else {
+                then.accept(reply);
+            }
+        }));
     }
 
     private void register() {
         long requestedAt = System.nanoTime();
         write("POST /v1/leases", TTL_JSON, granted -> {
             Lease lease = new Lease(granted, requestedAt, () -> {
-                if (registeredAtNanos != NEVER) {
-                    lostLeases.incrementAndGet();
-                }
+                lostLeases.addAndGet(registeredAtNanos == NEVER ? 0 : 1);
                 registeredAtNanos = NEVER;
                 register();
             });
-            write("PUT /v1/kv/" + REGISTRY + number + "?lease=" + lease.id, "address", () -> lease.isAlive, written -> {
+            write("PUT /v1/kv/" + REGISTRY + number + "?lease=" + lease.id, "address", written -> {
                 if (written.status() < 300) {
                     lease.report(at -> registeredAtNanos = at);
                 } else {
@@ -100,41 +82,73 @@ final class BalsaInstance extends Instance {
 
     private void campaign() {
         long requestedAt = System.nanoTime();
-        write("POST /v1/locks/" + election + "?queue", TTL_JSON, queued -> {
-            Lease entry = new Lease(queued, requestedAt, () -> {
+        write("POST /v1/locks/" + election + "?queue", TTL_JSON, queued -> new Candidacy(queued, requestedAt));
+    }
+
+    /** A queue entry, and the long poll that waits for its lock. */
+    private final class Candidacy {
+        private final Lease entry;
+        private final RetryPacer.Job job = router.pacer.new Job();
+        private Runnable cancelPoll = () -> {};
+        private BooleanSupplier isPollOutdated = () -> false;
+
+        Candidacy(Reply queued, long requestedAtNanos) {
+            entry = new Lease(queued, requestedAtNanos, () -> {
+                cancelPoll.run();
+                job.reset();
                 isWaiting = false;
                 loseCandidacy();
                 campaign();
             });
-            entry.report(at -> campaigningAtNanos = at);
-            leads = queued.status() == 201;
+            entry.report(at -> {
+                campaigningAtNanos = at;
+                if (isWaiting && isPollOutdated.getAsBoolean()) {
+                    cancelPoll.run();
+                    job.reset();
+                    await();
+                }
+            });
+            if (queued.status() != 201 || !lead()) {
+                await();
+            }
+        }
+
+        private boolean lead() {
+            entry.isHeld = entry.leftNanos() > 0;
+            leads = entry.isHeld;
             isWaiting = !leads;
-            await(entry, () -> Math.max(Router.SILENCE_NANOS, (System.nanoTime() - requestedAt) / 2));
-        });
+            return leads;
+        }
+
+        private void await() {
+            isWaiting = true;
+            long changes = router.routeChanges();
+            long start = System.nanoTime();
+            isPollOutdated = () ->
+                    router.routeChanges() != changes && System.nanoTime() - start > router.pacer.newConnectionNanos();
+            String request = router.pools.request("GET /v1/locks/" + election + "?place=" + entry.id + "&wait=20s", "");
+            cancelPoll = router.call(new Router.Call(Lane.LOCK_WAIT, request, WAIT_DEADLINE, job, reply -> {
+                if (reply.status() == 409) {
+                    job.reset();
+                    await();
+                } else if (reply.status() == 404) {
+                    entry.lose();
+                } else if (reply.status() != 200 || !lead()) {
+                    job.retry(TimeLimit.FOREVER, this::await);
+                }
+            }));
+        }
     }
 
-    private void await(Lease entry, LongSupplier silenceNanos) {
-        String request = Router.request("GET /v1/locks/" + election + "?place=" + entry.id + "&wait=20s", "");
-        router.call(new Router.Call(
-                Lane.LOCK_WAIT, request, WAIT_ATTEMPT_NANOS, silenceNanos, () -> isWaiting && entry.isAlive, reply -> {
-                    if (reply.status() == 409) {
-                        await(entry, silenceNanos);
-                    } else if (reply.status() == 200 && entry.isAlive) {
-                        leads = true;
-                        isWaiting = false;
-                    } else {
-                        entry.lose();
-                    }
-                }));
-    }
-
-    /** A lease that is renewed after a quarter of its TTL, and considered lost after two thirds. */
+    /** A lease that is renewed after a quarter of its TTL. Only a holder gives it up, after two thirds. */
     private final class Lease {
         private final String id;
         private final Runnable onLoss;
+        private final RetryPacer.Job job = router.pacer.new Job();
         private LongConsumer onRenewal = at -> {};
         private long renewedAtNanos;
-        private boolean isAlive = true;
+        private boolean isHeld;
+        private boolean hasEnded;
 
         Lease(Reply granted, long requestedAtNanos, Runnable onLoss) {
             Matcher found = LEASE_ID.matcher(granted.body());
@@ -144,50 +158,52 @@ final class BalsaInstance extends Instance {
         }
 
         void report(LongConsumer listener) {
-            if (isAlive) {
+            if (!hasEnded) {
                 onRenewal = listener;
                 listener.accept(renewedAtNanos);
             }
         }
 
+        long leftNanos() {
+            return renewedAtNanos + TRUSTED_NANOS - System.nanoTime();
+        }
+
         private void renewed(long sentAtNanos, long earlyNanos) {
             renewedAtNanos = sentAtNanos;
+            job.reset();
             onRenewal.accept(sentAtNanos);
-            var unused = router.after(sentAtNanos + RENEWAL_NANOS - earlyNanos - System.nanoTime(), this::renew);
+            router.arm(Duration.ofNanos(sentAtNanos + RENEWAL_NANOS - earlyNanos - System.nanoTime()), this::renew);
         }
 
         private void renew() {
+            if (hasEnded || (isHeld && leftNanos() <= 0)) {
+                lose();
+                return;
+            }
             long sentAt = System.nanoTime();
-            long earlyNanos = renewing == null ? 0 : RENEWAL_NANOS / 8;
-            renewing = isAlive ? this : renewing;
-            Future<?> expiry = router.after(renewedAtNanos + TRUSTED_NANOS - sentAt, this::lose);
-            String request = Router.request("POST /v1/leases/" + id + "/keepalive", "");
-            router.call(new Router.Call(
-                    Lane.RENEWALS,
-                    request,
-                    RENEWAL_ATTEMPT_NANOS,
-                    () -> RENEWAL_ATTEMPT_NANOS / 2,
-                    () -> isAlive,
-                    reply -> {
-                        expiry.cancel(false);
-                        endRenewal();
-                        if (reply.status() == 200 && isAlive) {
-                            renewed(sentAt, earlyNanos);
-                        } else {
-                            lose();
-                        }
-                    }));
-        }
-
-        private void endRenewal() {
-            renewing = equals(renewing) ? null : renewing;
+            long earlyNanos = renewalsInFlight++ == 0 ? 0 : RENEWAL_NANOS / 8;
+            job.pauseAtMost(isHeld ? RENEWAL_NANOS / 4 : RENEWAL_NANOS);
+            Duration deadline = leftNanos() > 0 ? TimeLimit.min(DEADLINE, Duration.ofNanos(leftNanos())) : DEADLINE;
+            String request = router.pools.request("POST /v1/leases/" + id + "/keepalive", "");
+            router.call(new Router.Call(Lane.RENEWALS, request, deadline, job, reply -> {
+                renewalsInFlight--;
+                if (reply.status() == 0) {
+                    job.retry(isHeld ? Duration.ofNanos(leftNanos()) : TimeLimit.FOREVER, this::renew);
+                } else if (reply.status() == 200 && !hasEnded) {
+                    renewed(sentAt, earlyNanos);
+                } else {
+                    lose();
+                }
+            }));
         }
 
         void lose() {
-            if (isAlive) {
-                isAlive = false;
-                endRenewal();
-                write("DELETE /v1/leases/" + id, "", revoked -> {});
+            if (!hasEnded) {
+                hasEnded = true;
+                job.reset();
+                if (isHeld) {
+                    write("DELETE /v1/leases/" + id, "", revoked -> {});
+                }
                 onLoss.run();
             }
         }

@@ -43,10 +43,6 @@ record Census(
         return new Census(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5], fields[6]);
     }
 
-    long losses() {
-        return lostLeases + lostLeaderships;
-    }
-
     String toLine() {
         return LongStream.of(ready, leaders, lostLeases, lostLeaderships, changed, changedAtNanos, latenessNanos)
                 .mapToObj(Long::toString)

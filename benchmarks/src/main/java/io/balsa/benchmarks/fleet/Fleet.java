@@ -11,14 +11,15 @@ import java.util.stream.Stream;
 
 /** The {@link Generator} processes of one fleet. */
 final class Fleet implements AutoCloseable {
-    /** With up to seven connections for each instance, a generator stays below 20,000 open files. */
-    private static final int INSTANCES_PER_GENERATOR = 2_500;
+    /** With up to sixteen connections for each instance under overload, a generator stays below 20,000 open files. */
+    private static final int INSTANCES_PER_GENERATOR = 1_250;
 
     final int size;
     final int elections;
     private final List<Process> generators = new ArrayList<>();
 
-    Fleet(InstanceKind kind, int size, int elections, Duration rampUp, List<Address> servers) throws IOException {
+    Fleet(InstanceKind kind, String secrets, int size, int elections, Duration rampUp, List<Address> servers)
+            throws IOException {
         this.size = size;
         this.elections = Math.min(size, elections);
         int count = (size + INSTANCES_PER_GENERATOR - 1) / INSTANCES_PER_GENERATOR;
@@ -31,7 +32,7 @@ final class Fleet implements AutoCloseable {
                     "-cp",
                     System.getProperty("java.class.path"),
                     Generator.class.getName()));
-            Stream.of(kind, size, count, index, rampUp.toMillis(), elections)
+            Stream.of(kind, secrets, size, count, index, rampUp.toMillis(), elections)
                     .forEach(value -> command.add(value.toString()));
             servers.forEach(server -> command.add(Integer.toString(server.clientPort())));
             generators.add(new ProcessBuilder(command)

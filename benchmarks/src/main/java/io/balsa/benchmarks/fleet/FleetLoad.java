@@ -8,6 +8,7 @@ import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.fleet.FleetTrial.Fault;
 import io.balsa.benchmarks.report.Markdown;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +30,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Runs many application instances on local three-node clusters. Exits with 1 if a fleet does not"
-                + " recover, or loses a lease or a leader to anything but a restart of all servers.")
+        description = "Runs many application instances on local three-node clusters. Exits with 1 if a fleet of Balsa"
+                + " does not recover, loses a registration or a position in a queue, or loses a leader to a leader kill or a"
+                + " rolling restart.")
 public final class FleetLoad implements Callable<Integer> {
     @Option(
             names = "--systems",
@@ -61,12 +63,15 @@ public final class FleetLoad implements Callable<Integer> {
             names = "--faults",
             split = ",",
             arity = "0..1",
-            defaultValue = "LEADER_KILL,ROLLING_RESTART,FULL_RESTART",
+            defaultValue = "LEADER_KILL,ROLLING_RESTART,PAUSE,FULL_RESTART,OUTAGE",
             description = "Faults to inject, or none without a value.")
     private List<Fault> faults = List.of();
 
     @Option(names = "--balsa-args", split = " ", description = "Additional arguments for Balsa's servers.")
     private List<String> balsaArguments = new ArrayList<>();
+
+    @Option(names = "--secure", description = "Give the light clients of BALSA a token, and use TLS.")
+    private boolean isSecure;
 
     @Mixin
     private BalsaOptions balsa = new BalsaOptions();
@@ -74,6 +79,7 @@ public final class FleetLoad implements Callable<Integer> {
     @Option(names = "--work-dir", defaultValue = "benchmarks/target/fleet", description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/fleet");
 
+    private String secrets = "";
     private final List<String> columns = new ArrayList<>();
 
     /** The results by row and column. */
@@ -86,7 +92,13 @@ public final class FleetLoad implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
+        if (isSecure) {
+            Path directory =
+                    Files.createTempDirectory(Files.createDirectories(work).toAbsolutePath(), "secrets-");
+            balsaArguments.addAll(Security.create(directory, balsa.jar()));
+            secrets = directory.toString();
+        }
         boolean hasPassed = true;
         for (int size : sizes) {
             for (InstanceKind kind : systems) {
@@ -99,7 +111,7 @@ public final class FleetLoad implements Callable<Integer> {
                 }
                 columns.add(column);
                 try {
-                    hasPassed &= measure(kind, size, servers, column);
+                    hasPassed &= measure(kind, size, servers, column) || kind == InstanceKind.ETCD;
                 } catch (IOException failure) {
                     System.err.println("FAILED: " + column + ": " + failure);
                     hasPassed = false;
@@ -118,8 +130,11 @@ public final class FleetLoad implements Callable<Integer> {
         try (Cluster cluster = Cluster.start(servers, 3, Tuning.DEFAULT, work)) {
             cluster.awaitAllServing();
             long begin = System.nanoTime();
-            try (Fleet fleet = new Fleet(kind, size, elections, rampUp, cluster.addresses())) {
-                Store store = new Store(kind == InstanceKind.ETCD, cluster.addresses());
+            try (Fleet fleet = new Fleet(kind, secrets, size, elections, rampUp, cluster.addresses())) {
+                Store store = new Store(
+                        kind == InstanceKind.ETCD,
+                        cluster.addresses(),
+                        kind == InstanceKind.ETCD ? "" : Security.read(secrets).token());
                 FleetTrial trial = new FleetTrial(cluster, fleet, store, (row, value) -> {
                     System.err.println(column + ": " + row + ": " + value);
                     rows.computeIfAbsent(row, name -> new LinkedHashMap<>()).put(column, value);
@@ -127,7 +142,7 @@ public final class FleetLoad implements Callable<Integer> {
                 trial.settle(begin, rampUp, Duration.ofSeconds(settleSeconds));
                 boolean hasPassed = trial.idle(Duration.ofSeconds(seconds));
                 for (Fault fault : faults) {
-                    hasPassed &= trial.survive(fault) || fault == Fault.FULL_RESTART;
+                    hasPassed &= trial.survive(fault);
                 }
                 return hasPassed;
             }

@@ -9,7 +9,9 @@ import io.balsa.benchmarks.report.Spread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -17,6 +19,11 @@ import java.util.regex.Pattern;
 /** Measures one fleet on one cluster. */
 final class FleetTrial {
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
+    /** The requests of a recovery are counted for at least this long, which also separates the faults. */
+    private static final Duration RECOVERY_WINDOW = Duration.ofSeconds(15);
+
+    private static final Duration PAUSE = Duration.ofSeconds(8);
+    private static final Duration OUTAGE = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 250;
     private static final int CHANGES = 7;
     private static final Pattern REQUESTS =
@@ -26,12 +33,19 @@ final class FleetTrial {
     enum Fault {
         LEADER_KILL("Leader kill"),
         ROLLING_RESTART("Rolling restart"),
-        FULL_RESTART("Restart of all servers");
+        PAUSE("Pause of all servers for 8 s"),
+        FULL_RESTART("Restart of all servers"),
+        OUTAGE("Outage of 20 s");
 
         private final String title;
 
         Fault(String title) {
             this.title = title;
+        }
+
+        /** Returns whether the fault may last so long that an application's leader must stop. */
+        boolean interruptsLeaders() {
+            return this != LEADER_KILL && this != ROLLING_RESTART;
         }
     }
 
@@ -62,7 +76,7 @@ final class FleetTrial {
     boolean idle(Duration window) throws IOException, InterruptedException {
         census(0, 0);
         latenessNanos = 0;
-        double requests = requests();
+        double[] requests = requests();
         Usage before = cluster.usage();
         double compiler = cluster.compilerSeconds();
         double generator = fleet.cpuSeconds();
@@ -75,10 +89,10 @@ final class FleetTrial {
         add("Idle: servers' anonymous memory, MiB", usage.anonymousBytes() / (double) (1 << 20));
         add("Idle: generator's CPU, cores", (fleet.cpuSeconds() - generator) / seconds);
         if (!store.isEtcd()) {
-            add("Idle: requests/s per instance", (requests() - requests) / secondsSince(begin) / size);
+            add("Idle: requests/s per instance", requestsSince(requests) / secondsSince(begin) / size);
             connections();
         }
-        boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0));
+        boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0), false);
         List<Double> millis = new ArrayList<>();
         for (int change = 1; change <= CHANGES; change++) {
             long sentAt = System.nanoTime();
@@ -90,22 +104,27 @@ final class FleetTrial {
         return isIntact;
     }
 
-    private double requests() throws IOException, InterruptedException {
-        double total = 0;
-        for (Address server : store.isEtcd() ? List.<Address>of() : cluster.addresses()) {
-            total += REQUESTS.matcher(Store.metrics(server))
+    /** Returns the number of requests that each server has served since its start. */
+    private double[] requests() throws IOException, InterruptedException {
+        double[] served = new double[store.isEtcd() ? 0 : cluster.addresses().size()];
+        for (int member = 0; member < served.length; member++) {
+            served[member] = REQUESTS.matcher(store.metrics(cluster.addresses().get(member)))
                     .results()
                     .mapToDouble(line -> Double.parseDouble(line.group(1)))
                     .sum();
         }
-        return total;
+        return served;
+    }
+
+    private double requestsSince(double[] before) throws IOException, InterruptedException {
+        return Arrays.stream(requests()).sum() - Arrays.stream(before).sum();
     }
 
     private void connections() throws IOException, InterruptedException {
         double atLeader = 0;
         double atFollowers = 0;
         for (Address server : cluster.addresses()) {
-            ServerMetrics metrics = new ServerMetrics(Store.metrics(server));
+            ServerMetrics metrics = new ServerMetrics(store.metrics(server));
             boolean leads = metrics.value("balsa_raft_is_leader") == 1;
             atLeader += leads ? metrics.value("balsa_http_connections") : 0;
             atFollowers += leads ? 0 : metrics.value("balsa_http_connections");
@@ -114,11 +133,39 @@ final class FleetTrial {
         add("Idle: connections per instance, both followers", atFollowers / size);
     }
 
-    /** Injects a fault and waits for the fleet's recovery. Returns whether the fleet has lost nothing. */
+    /** Injects a fault and waits for the fleet's recovery. Returns whether the fleet has lost only what it must. */
     boolean survive(Fault fault) throws IOException, InterruptedException {
         Census before = census(0, 0);
         latenessNanos = 0;
         int leader = cluster.awaitLeader();
+        double[] requests = requests();
+        inject(fault, leader);
+        long begin = System.nanoTime();
+        try {
+            awaitReady(begin);
+            add(fault.title + ": all confirmed after, s", secondsSince(begin));
+            if (fault == Fault.LEADER_KILL) {
+                cluster.restart(leader);
+            }
+            cluster.awaitAllServing();
+            TimeUnit.NANOSECONDS.sleep(RECOVERY_WINDOW.toNanos() - (System.nanoTime() - begin));
+        } catch (IOException failure) {
+            reportLosses(fault.title, before, false);
+            throw failure;
+        }
+        if (!store.isEtcd()) {
+            Arrays.setAll(
+                    requests,
+                    member -> fault == Fault.PAUSE || (fault == Fault.LEADER_KILL && member != leader)
+                            ? requests[member]
+                            : 0);
+            add(fault.title + ": requests per instance", requestsSince(requests) / size);
+        }
+        return reportLosses(fault.title, before, fault.interruptsLeaders());
+    }
+
+    /** Returns as soon as the servers are allowed to recover. */
+    private void inject(Fault fault, int leader) throws IOException, InterruptedException {
         int members = cluster.addresses().size();
         switch (fault) {
             case LEADER_KILL -> cluster.kill(leader);
@@ -129,38 +176,34 @@ final class FleetTrial {
                     cluster.awaitAllServing();
                 }
             }
-            case FULL_RESTART -> {
+            case PAUSE -> {
+                for (int member = 0; member < members; member++) {
+                    cluster.pause(member);
+                }
+                Thread.sleep(PAUSE.toMillis());
+                for (int member = 0; member < members; member++) {
+                    cluster.resume(member);
+                }
+            }
+            case FULL_RESTART, OUTAGE -> {
                 for (int member = 0; member < members; member++) {
                     cluster.kill(member);
                 }
+                Thread.sleep(fault == Fault.OUTAGE ? OUTAGE.toMillis() : 0);
                 for (int member = 0; member < members; member++) {
                     cluster.restart(member);
                 }
             }
         }
-        long begin = System.nanoTime();
-        try {
-            awaitReady(begin);
-            add(fault.title + ": all confirmed after, s", secondsSince(begin));
-            if (fault == Fault.LEADER_KILL) {
-                cluster.restart(leader);
-            }
-            cluster.awaitAllServing();
-        } catch (IOException failure) {
-            reportLosses(fault.title, before);
-            throw failure;
-        }
-        return reportLosses(fault.title, before);
     }
 
-    private boolean reportLosses(String phase, Census before) throws IOException {
+    private boolean reportLosses(String phase, Census before, boolean mayLoseLeaders) throws IOException {
         Census after = census(0, 0);
-        results.accept(
-                phase + ": leases, leaders lost",
-                (after.lostLeases() - before.lostLeases()) + ", "
-                        + (after.lostLeaderships() - before.lostLeaderships()));
+        long leases = after.lostLeases() - before.lostLeases();
+        long leaders = after.lostLeaderships() - before.lostLeaderships();
+        results.accept(phase + ": registrations and positions, leaders lost", leases + ", " + leaders);
         add(phase + ": generator's greatest lateness, ms", latenessNanos / 1e6);
-        return after.losses() == before.losses();
+        return leases == 0 && (leaders == 0 || mayLoseLeaders);
     }
 
     /** Waits until the servers have confirmed every instance since the given time, and each election has one leader. */

@@ -29,22 +29,24 @@ public final class Generator {
     private Generator() {}
 
     /**
-     * Runs the process. The arguments are the {@link InstanceKind}, the size of the fleet, the number of generators, the
+     * Runs the process. The arguments are the {@link InstanceKind}, the directory of its {@link Security}, the size of the fleet, the number of generators, the
      * index of this one, the milliseconds over which the instances start, the number of elections, and the servers'
      * ports.
      */
     public static void main(String[] arguments) throws IOException {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         int[] numbers =
-                Arrays.stream(arguments).skip(1).mapToInt(Integer::parseInt).toArray();
+                Arrays.stream(arguments).skip(2).mapToInt(Integer::parseInt).toArray();
         List<InetSocketAddress> servers = Arrays.stream(numbers)
                 .skip(5)
                 .mapToObj(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
+        Security security = Security.read(arguments[1]);
         Generator generator = new Generator();
         List<Instance> instances = new ArrayList<>();
         for (int number = numbers[2]; number < numbers[0]; number += numbers[1]) {
-            instances.add(InstanceKind.valueOf(arguments[0]).create(number, numbers[4], generator.loop, servers));
+            instances.add(
+                    InstanceKind.valueOf(arguments[0]).create(number, numbers[4], generator.loop, servers, security));
         }
         for (Instance instance : instances) {
             var unused = generator.loop.schedule(

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private String body = "";
     private boolean closes;
 
-    HttpConnection(EventLoop loop, InetSocketAddress local, InetSocketAddress server) {
+    HttpConnection(EventLoop loop, InetSocketAddress local, InetSocketAddress server, @Nullable SslContext tls) {
         connected = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -51,6 +52,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 .connect(server, local);
         channel = connected.channel();
         channel.pipeline().addLast(this);
+        if (tls != null) {
+            channel.pipeline().addFirst(tls.newHandler(channel.alloc(), "127.0.0.1", server.getPort()));
+        }
     }
 
     /** Sends a complete request. If {@code isStream} is set, {@code then} gets each chunk of a 200 response. */

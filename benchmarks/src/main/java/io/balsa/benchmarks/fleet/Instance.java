@@ -16,7 +16,9 @@ abstract class Instance {
 
     final int number;
     final String election;
+    /** Counts lost registrations, and positions that the instance has lost while it was waiting. */
     final AtomicLong lostLeases = new AtomicLong();
+
     final AtomicLong lostLeaderships = new AtomicLong();
 
     /** When the last successful request for the lease of the written key was sent, or {@link #NEVER}. */
@@ -53,10 +55,12 @@ abstract class Instance {
     }
 
     final void loseCandidacy() {
-        campaigningAtNanos = NEVER;
         if (leads) {
-            leads = false;
             lostLeaderships.incrementAndGet();
+        } else if (campaigningAtNanos != NEVER) {
+            lostLeases.incrementAndGet();
         }
+        leads = false;
+        campaigningAtNanos = NEVER;
     }
 }

@@ -13,9 +13,11 @@ enum InstanceKind {
     /** A light imitation of etcd's Go client with its {@code concurrency} package. */
     ETCD;
 
-    Instance create(int number, int elections, EventLoop loop, List<InetSocketAddress> servers) {
+    Instance create(int number, int elections, EventLoop loop, List<InetSocketAddress> servers, Security security) {
         return switch (this) {
-            case BALSA -> new BalsaInstance(number, elections, new Router(number, loop, servers));
+            case BALSA ->
+                new BalsaInstance(
+                        number, elections, new Router(loop, servers, new Pools(number, loop, servers, security)));
             case JAVA -> new JavaInstance(number, elections, servers);
             case ETCD -> new EtcdInstance(number, elections, loop, servers);
         };

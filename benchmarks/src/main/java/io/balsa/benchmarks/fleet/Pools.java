@@ -6,7 +6,6 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -28,10 +27,12 @@ final class Pools {
     private final EventLoop loop;
     private final InetSocketAddress local;
     private final List<InetSocketAddress> servers;
+    private final Security security;
     /** Oldest first. */
     private final List<Idle> idle = new ArrayList<>();
 
-    Pools(int instance, EventLoop loop, List<InetSocketAddress> servers) {
+    Pools(int instance, EventLoop loop, List<InetSocketAddress> servers, Security security) {
+        this.security = security;
         this.loop = loop;
         this.servers = servers;
         this.local = new InetSocketAddress(
@@ -39,15 +40,19 @@ final class Pools {
                 0);
     }
 
-    HttpConnection connect(int server) {
-        return new HttpConnection(loop, local, servers.get(server));
+    String request(String line, String body, String... headers) {
+        return line + " HTTP/1.1\r\nHost: balsa\r\nRaft-Forward: true\r\n" + String.join("", headers)
+                + (security.token().isEmpty() ? "" : "Authorization: Bearer " + security.token() + "\r\n")
+                + (line.startsWith("GET") ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
     }
 
-    void send(Lane lane, int server, String request, long timeoutNanos, Consumer<Reply> then) {
-        HttpConnection connection = take(lane, server);
-        Future<?> timeout = loop.schedule(connection::close, timeoutNanos, TimeUnit.NANOSECONDS);
+    HttpConnection connect(int server) {
+        return new HttpConnection(loop, local, servers.get(server), security.tls());
+    }
+
+    /** Sends a request on a connection from {@link #take}, and then returns that to its pool. */
+    void send(Lane lane, int server, HttpConnection connection, String request, Consumer<Reply> then) {
         connection.send(request, false, reply -> {
-            timeout.cancel(false);
             if (lane != Lane.LOCK_WAIT && connection.isOpen()) {
                 idle.add(new Idle(connection, lane, server, System.nanoTime()));
             } else {
@@ -57,7 +62,7 @@ final class Pools {
         });
     }
 
-    private HttpConnection take(Lane lane, int server) {
+    HttpConnection take(Lane lane, int server) {
         while (!idle.isEmpty() && System.nanoTime() - idle.get(0).sinceNanos() > IDLE_NANOS_MAX) {
             idle.remove(0).connection().close();
         }

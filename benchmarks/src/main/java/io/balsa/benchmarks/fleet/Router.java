@@ -2,7 +2,11 @@ package io.balsa.benchmarks.fleet;
 
 import io.balsa.benchmarks.fleet.HttpConnection.Reply;
 import io.balsa.benchmarks.fleet.Pools.Lane;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -12,94 +16,112 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
  * Chooses servers, retries and searches for the leader as the Java client does, as far as that affects the servers' load.
- * Confined to its event loop.
+ * It uses the client's own {@link RetryPacer}. Confined to its event loop.
  */
-final class Router {
-    /** A server's silence for this long starts a leader search. */
-    static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+final class Router implements Scheduler {
+    /** A server's silence for this long starts a leader search, unless the call is paced. */
+    private static final Duration SILENCE = Duration.ofMillis(100);
 
-    private static final long STATUS_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long SEARCH_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-    private static final String STATUS = request("GET /v1/status", "");
+    private static final Duration STATUS_MAX = Duration.ofSeconds(3);
+    private static final long ATTEMPT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long PROBE_PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final int NONE = -1;
 
     /**
      * A request for the leader.
      *
-     * @param attemptNanos the timeout of an attempt, after which the next server is tried
-     * @param silenceNanos how long the server may be silent before a leader search starts
-     * @param isWanted whether to keep trying
+     * @param job paces the retries, always or, in the main lane, if the call starts during a backoff
+     * @param then receives the response, or {@link Reply#FAILED} at the deadline
      */
-    record Call(
-            Lane lane,
-            String request,
-            long attemptNanos,
-            LongSupplier silenceNanos,
-            BooleanSupplier isWanted,
-            Consumer<Reply> then) {}
+    record Call(Lane lane, String request, Duration deadline, RetryPacer.Job job, Consumer<Reply> then) {}
 
-    final EventLoop loop;
+    final RetryPacer pacer = new RetryPacer(this);
     final Pools pools;
-    private final List<InetSocketAddress> servers;
-    private final boolean[] hasFailed;
-    private final long[] respondedAtNanos;
+    private final EventLoop loop;
+    private final List<Server> servers;
     private final List<Runnable> searchWaiters = new ArrayList<>();
-    /** When a search last confirmed a slow leader, and how long it took. */
-    private long confirmedAtNanos = System.nanoTime();
-
-    private long slowSearchNanos;
+    private long routeChanges;
+    private long polledAtNanos = System.nanoTime() - PROBE_PAUSE_NANOS_MIN;
     private boolean isPolling;
     private int preferred;
     private int leader = NONE;
 
-    Router(int instance, EventLoop loop, List<InetSocketAddress> servers) {
+    /** What the instance knows about one server. */
+    private static final class Server {
+        final Endpoint endpoint;
+        boolean hasFailed;
+        long probeAtNanos = System.nanoTime();
+        long probePauseNanos = PROBE_PAUSE_NANOS_MIN;
+
+        Server(InetSocketAddress address) {
+            endpoint = Endpoint.parse("http://127.0.0.1:" + address.getPort());
+        }
+    }
+
+    Router(EventLoop loop, List<InetSocketAddress> addresses, Pools pools) {
         this.loop = loop;
-        this.servers = servers;
-        this.pools = new Pools(instance, loop, servers);
-        this.hasFailed = new boolean[servers.size()];
-        this.respondedAtNanos = new long[servers.size()];
+        this.pools = pools;
+        this.servers = addresses.stream().map(Server::new).toList();
         this.preferred = ThreadLocalRandom.current().nextInt(servers.size());
     }
 
-    static String request(String line, String body, String... headers) {
-        return line + " HTTP/1.1\r\nHost: balsa\r\nRaft-Forward: true\r\n" + String.join("", headers)
-                + (line.startsWith("GET") ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
     }
 
-    /** Returns the server for a watch, after this many others have failed. */
-    int forWatch(int failures) {
-        return (preferred + failures) % servers.size();
+    @Override
+    public Runnable arm(Duration delay, Runnable task) {
+        Future<?> armed = loop.schedule(task, Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
+        return () -> armed.cancel(false);
     }
 
-    Future<?> after(long nanos, Runnable task) {
-        return loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    /** Returns the first server that is not in {@code tried}, starting with the preferred one, or a negative number. */
+    int choose(BitSet tried) {
+        return IntStream.range(0, servers.size())
+                .map(i -> (preferred + i) % servers.size())
+                .filter(server -> !tried.get(server))
+                .findFirst()
+                .orElse(NONE);
     }
 
-    void call(Call call) {
-        new Attempts(call).next();
+    long routeChanges() {
+        return routeChanges;
     }
 
-    /** The attempts of one call. One that is overdue stays open, and can still end the call. */
+    /** Starts a call, and returns an action that cancels it. */
+    Runnable call(Call call) {
+        Attempts attempts = new Attempts(call);
+        attempts.next();
+        return attempts::release;
+    }
+
+    /** The attempts of one call. The first that is overdue stays open, and can still end the call. */
     private final class Attempts {
         private final Call call;
+        private final boolean isPaced;
+        private final long startNanos = System.nanoTime();
         private final Backoff backoff = new Backoff();
-        private int failures;
+        private final BitSet tried = new BitSet();
+        private final Runnable cancelDeadline;
+        private final List<HttpConnection> open = new ArrayList<>();
+        private Runnable cancelStep = () -> {};
+        private int attempt;
         private boolean hasEnded;
 
         Attempts(Call call) {
             this.call = call;
+            this.isPaced = call.lane() != Lane.MAIN || call.job().isBackingOff();
+            this.cancelDeadline = arm(call.deadline(), () -> end(Reply.FAILED));
         }
 
         void next() {
-            if (leader == NONE && call.lane() == Lane.MAIN) {
+            if (leader == NONE && !isPaced) {
                 search(this::send);
             } else {
                 send();
@@ -107,58 +129,148 @@ final class Router {
         }
 
         private void send() {
-            if (hasEnded || !call.isWanted().getAsBoolean()) {
+            if (hasEnded) {
                 return;
             }
-            int server = leader == NONE ? preferred : leader;
-            SilenceCheck check = new SilenceCheck(server, call);
-            Future<?> overdue = after(call.attemptNanos(), () -> {
-                check.cancel();
-                failed(server, Reply.FAILED);
-            });
-            pools.send(call.lane(), server, call.request(), call.attemptNanos() + OVERDUE_NANOS, reply -> {
-                check.cancel();
-                record(server, reply);
-                boolean isCurrent = overdue.cancel(false);
-                if (reply.status() == 0 || reply.status() == 307 || reply.status() == 429 || reply.status() >= 500) {
-                    if (isCurrent) {
-                        failed(server, reply);
-                    }
-                } else if (!hasEnded) {
-                    hasEnded = true;
-                    hasFailed[server] = false;
-                    leader = reply.leaderUrl().isEmpty() ? server : reachable(reply.leaderUrl(), server);
-                    call.then().accept(reply);
+            cancelStep.run();
+            int server = leader == NONE || tried.get(leader) ? choose(tried) : leader;
+            if (server == NONE) {
+                pause(Duration.ZERO);
+                return;
+            }
+            int number = ++attempt;
+            long sentAt = System.nanoTime();
+            HttpConnection connection = pools.take(call.lane(), server);
+            open.add(connection);
+            Runnable cancelTimeout = arm(timeout(server, sentAt), () -> abandon(server, connection));
+            Runnable cancelSearch = isPaced
+                    ? () -> {}
+                    : arm(
+                            SILENCE,
+                            () -> search(() -> {
+                                if (number == attempt && leader != server && leader != NONE) {
+                                    abandon(server, connection);
+                                }
+                            }));
+            cancelStep = () -> {
+                attempt++;
+                cancelTimeout.run();
+                cancelSearch.run();
+            };
+            pools.send(call.lane(), server, connection, call.request(), reply -> {
+                if (open.remove(connection)) {
+                    received(server, reply, number == attempt, System.nanoTime() - sentAt);
                 }
             });
         }
 
-        private void failed(int server, Reply reply) {
+        private Duration timeout(int server, long nowNanos) {
+            long elapsed = nowNanos - startNanos;
+            long deadline = call.deadline().toNanos();
+            long nanos = call.lane() == Lane.RENEWALS
+                    ? pacer.timeoutNanos(servers.get(server).endpoint, elapsed, deadline)
+                    : (deadline - elapsed) / 2;
+            return Duration.ofNanos(Math.max(nanos, ATTEMPT_NANOS_MIN));
+        }
+
+        private void abandon(int server, HttpConnection connection) {
             if (hasEnded) {
                 return;
             }
-            hasFailed[server] = reply.status() == 0 || reply.body().contains("too_many_connections");
-            if (reply.status() != 429) {
-                leader = server == leader ? NONE : leader;
-                preferred = server == preferred ? (server + 1) % servers.size() : preferred;
+            boolean isUnsent = !connection.isOpen();
+            if (open.size() > 1 || call.lane() == Lane.LOCK_WAIT || (isUnsent && call.lane() == Lane.RENEWALS)) {
+                open.remove(connection);
+                connection.close();
             }
-            boolean pauses = !hasFailed[server] || ++failures % servers.size() == 0;
-            Duration retryAfter = Duration.ofSeconds(reply.status() == 429 ? 1 : 0);
-            var unused = after(pauses ? backoff.nextNanos(retryAfter) : 0, this::next);
+            moveOn(server);
+        }
+
+        private void moveOn(int server) {
+            cancelStep.run();
+            servers.get(server).hasFailed = true;
+            tried.set(server);
+            failed(server);
+            next();
+        }
+
+        private void received(int server, Reply reply, boolean isCurrent, long tookNanos) {
+            if (reply.status() == 0 || reply.body().contains("too_many_connections")) {
+                if (isCurrent) {
+                    moveOn(server);
+                }
+                return;
+            }
+            servers.get(server).hasFailed = false;
+            if (call.lane() == Lane.RENEWALS) {
+                pacer.responded(servers.get(server).endpoint, tookNanos);
+            }
+            if (reply.status() != 307 && reply.status() != 429 && reply.status() < 500) {
+                setLeader(reply.leaderUrl().isEmpty() ? server : reachable(reply.leaderUrl(), server));
+                pacer.succeeded();
+                end(reply);
+            } else if (isCurrent) {
+                cancelStep.run();
+                if (reply.status() != 429) {
+                    failed(server);
+                }
+                pause(Duration.ofSeconds(reply.status() == 429 ? 1 : 0));
+            }
+        }
+
+        private void pause(Duration retryAfter) {
+            tried.clear();
+            if (!isPaced) {
+                cancelStep = arm(Duration.ofNanos(backoff.nextNanos(retryAfter)), this::next);
+                return;
+            }
+            if (!retryAfter.isZero()) {
+                call.job().slowDown(retryAfter);
+            }
+            Duration usable = open.isEmpty() ? call.deadline().multipliedBy(3).dividedBy(4) : call.deadline();
+            Runnable cancelEnd = arm(usable.minusNanos(System.nanoTime() - startNanos), () -> end(Reply.FAILED));
+            Runnable cancelRetry = call.job().retry(TimeLimit.FOREVER, this::next);
+            cancelStep = () -> {
+                cancelEnd.run();
+                cancelRetry.run();
+            };
+        }
+
+        private void end(Reply reply) {
+            if (!hasEnded) {
+                release();
+                call.then().accept(reply);
+            }
+        }
+
+        void release() {
+            hasEnded = true;
+            cancelStep.run();
+            cancelDeadline.run();
+            List<HttpConnection> unanswered = List.copyOf(open);
+            open.clear();
+            unanswered.forEach(HttpConnection::close);
         }
     }
 
-    private void record(int server, Reply reply) {
-        if (reply.status() != 0) {
-            respondedAtNanos[server] = System.nanoTime();
-        }
+    private void setLeader(int server) {
+        routeChanges += server == leader ? 0 : 1;
+        leader = server;
+    }
+
+    private void failed(int server) {
+        routeChanges++;
+        leader = server == leader ? NONE : leader;
+        preferred = server == preferred ? (server + 1) % servers.size() : preferred;
     }
 
     /** Returns the server at this URL, or else the follower that forwards to it. */
     private int reachable(String url, int follower) {
         for (int server = 0; server < servers.size(); server++) {
-            if (url.endsWith(":" + servers.get(server).getPort()) && !hasFailed[server]) {
+            Server named = servers.get(server);
+            if (url.endsWith(":" + named.endpoint.port()) && !named.hasFailed) {
                 return server;
+            } else if (url.endsWith(":" + named.endpoint.port()) && System.nanoTime() - named.probeAtNanos >= 0) {
+                arm(Duration.ZERO, () -> poll(false));
             }
         }
         return follower;
@@ -181,99 +293,82 @@ final class Router {
 
         void query(int server) {
             if (!hasEnded) {
-                status(server, reply -> received(server, reply));
+                get(server, "/v1/status", reply -> received(server, reply));
             }
         }
 
         private void received(int server, Reply reply) {
             responded.set(server);
+            servers.get(server).hasFailed = reply.status() != 200;
             boolean leads = reply.body().contains("\"role\":\"leader\"");
             if (!hasEnded && (leads || responded.cardinality() == servers.size())) {
                 hasEnded = true;
-                leader = leads ? server : leader;
+                setLeader(leads ? server : leader);
                 List<Runnable> waiters = List.copyOf(searchWaiters);
                 searchWaiters.clear();
                 waiters.forEach(Runnable::run);
             } else if (!hasEnded && reply.status() == 200) {
-                var unused =
-                        after(Math.max(SILENCE_NANOS / 4, (System.nanoTime() - startNanos) / 8), () -> query(server));
+                long nanos = Math.max(SILENCE.toNanos() / 4, (System.nanoTime() - startNanos) / 8);
+                arm(Duration.ofNanos(nanos), () -> query(server));
             }
         }
     }
 
-    private void status(int server, Consumer<Reply> then) {
-        pools.send(Lane.MAIN, server, STATUS, STATUS_NANOS_MAX, reply -> {
-            record(server, reply);
-            hasFailed[server] = reply.status() != 200;
+    private void get(int server, String path, Consumer<Reply> then) {
+        HttpConnection connection = pools.take(Lane.MAIN, server);
+        Runnable disarm = arm(STATUS_MAX, connection::close);
+        pools.send(Lane.MAIN, server, connection, pools.request("GET " + path, ""), reply -> {
+            disarm.run();
             then.accept(reply);
         });
     }
 
-    /** Sends the periodic status request, and probes the servers that have failed. */
+    /** Asks the servers in turn for their status until one knows a leader, and probes those that have failed. */
     void poll(boolean isWaitingForLock) {
-        if (isPolling) {
-            return;
+        if (!isPolling && System.nanoTime() - polledAtNanos >= PROBE_PAUSE_NANOS_MIN) {
+            isPolling = true;
+            polledAtNanos = System.nanoTime();
+            pollNext(new BitSet(), isWaitingForLock);
         }
-        isPolling = true;
-        int polled = leader == NONE ? preferred : leader;
-        for (int i = servers.size() - 1; i >= 0; i--) {
-            int server = (preferred + i) % servers.size();
-            if (hasFailed[server]) {
-                status(server, reply -> {});
-            } else if (isWaitingForLock && server != leader) {
-                polled = server;
-            }
-        }
-        status(polled, reply -> isPolling = false);
     }
 
-    /** Searches for the leader whenever the server of an attempt has been silent for too long. */
-    private final class SilenceCheck {
-        private final int server;
-        private final Call call;
-        private final long startNanos = System.nanoTime();
-        private Future<?> timer;
-        private boolean isCancelled;
-
-        SilenceCheck(int server, Call call) {
-            this.server = server;
-            this.call = call;
-            this.timer = after(call.silenceNanos().getAsLong(), this::check);
+    private void pollNext(BitSet tried, boolean isWaitingForLock) {
+        BitSet unwanted = (BitSet) tried.clone();
+        IntStream.range(0, servers.size())
+                .filter(server -> !isWaitingForLock || server == leader || servers.get(server).hasFailed)
+                .forEach(unwanted::set);
+        int follower = choose(unwanted);
+        int server = follower != NONE ? follower : leader == NONE || tried.get(leader) ? choose(tried) : leader;
+        if (server == NONE) {
+            isPolling = false;
+            return;
         }
-
-        private void check() {
-            long now = System.nanoTime();
-            long leftNanos =
-                    Math.max(call.silenceNanos().getAsLong() - (now - respondedAtNanos[server]), pauseEndNanos() - now);
-            if (leftNanos > 0) {
-                checkIn(leftNanos);
-                return;
+        tried.set(server);
+        get(server, "/v1/status", reply -> {
+            if (reply.status() == 200) {
+                IntStream.range(0, servers.size()).forEach(this::probe);
             }
-            search(() -> {
-                long took = System.nanoTime() - now;
-                if (leader == server) {
-                    confirmedAtNanos = now + took;
-                    slowSearchNanos = took < SILENCE_NANOS ? 0 : took;
+            isPolling = reply.status() != 200 || reply.body().contains("\"leader\":null");
+            if (isPolling) {
+                pollNext(tried, isWaitingForLock);
+            }
+        });
+    }
+
+    private void probe(int number) {
+        Server server = servers.get(number);
+        long now = System.nanoTime();
+        if (server.hasFailed && now - server.probeAtNanos >= 0) {
+            server.probeAtNanos = now + server.probePauseNanos;
+            server.probePauseNanos = Math.min(2 * server.probePauseNanos, TimeUnit.MINUTES.toNanos(1));
+            get(number, "/version", reply -> {
+                if (reply.status() == 200) {
+                    server.hasFailed = false;
+                    server.probeAtNanos = now;
+                    server.probePauseNanos = PROBE_PAUSE_NANOS_MIN;
+                    pacer.responded(server.endpoint, System.nanoTime() - now);
                 }
-                checkIn(SILENCE_NANOS);
             });
-        }
-
-        private long pauseEndNanos() {
-            long end = confirmedAtNanos + Math.min(8 * slowSearchNanos, SEARCH_PAUSE_NANOS_MAX);
-            boolean isNewWrite = call.lane() == Lane.MAIN && startNanos >= confirmedAtNanos;
-            return isNewWrite ? Math.min(end, startNanos + 2 * slowSearchNanos) : end;
-        }
-
-        private void checkIn(long nanos) {
-            if (!isCancelled) {
-                timer = after(Math.max(nanos, SILENCE_NANOS / 4), this::check);
-            }
-        }
-
-        void cancel() {
-            isCancelled = true;
-            timer.cancel(false);
         }
     }
 }

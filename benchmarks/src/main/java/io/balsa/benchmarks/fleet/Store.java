@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Writes and counts keys beside the fleet, through the first server that responds. */
-record Store(boolean isEtcd, List<Address> servers) {
+record Store(boolean isEtcd, List<Address> servers, String token) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern COUNT = Pattern.compile("\"count\":\"?(\\d+)");
     private static final HttpClient HTTP =
@@ -43,7 +43,7 @@ record Store(boolean isEtcd, List<Address> servers) {
     }
 
     /** Returns a server's metrics. Unlike a short scrape, this waits for a busy server. */
-    static String metrics(Address server) throws IOException, InterruptedException {
+    String metrics(Address server) throws IOException, InterruptedException {
         return send(server, "GET", "/metrics", "").body();
     }
 
@@ -63,13 +63,15 @@ record Store(boolean isEtcd, List<Address> servers) {
         throw new IOException(method + " " + target + " failed: " + failure);
     }
 
-    private static HttpResponse<String> send(Address server, String method, String target, String body)
+    private HttpResponse<String> send(Address server, String method, String target, String body)
             throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(server.clientUrl() + target))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server.clientUrl() + target))
                 .method(method, BodyPublishers.ofString(body))
-                .timeout(TIMEOUT)
-                .build();
-        return HTTP.send(request, BodyHandlers.ofString());
+                .timeout(TIMEOUT);
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        return HTTP.send(request.build(), BodyHandlers.ofString());
     }
 
     private static String base64(String text) {
