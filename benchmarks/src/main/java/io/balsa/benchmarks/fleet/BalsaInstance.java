@@ -18,7 +18,6 @@ final class BalsaInstance extends Instance {
     private static final long TRUSTED_NANOS = TTL.toNanos() / 3 * 2;
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Duration WAIT_DEADLINE = Duration.ofSeconds(50);
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     private static final String TTL_JSON = "{\"ttl\":\"" + TTL.toSeconds() + "s\"}";
     private static final Pattern LEASE_ID = Pattern.compile("\"(?:lease|fence)\":(\\d+)");
 
@@ -37,12 +36,7 @@ final class BalsaInstance extends Instance {
         new BalsaWatch(router, "key=" + REGISTRY + number, line -> {}, isOpen -> {}).connect();
         campaign();
         register();
-        router.arm(Duration.ofSeconds(1), this::poll);
-    }
-
-    private void poll() {
-        router.poll(isWaiting);
-        router.arm(POLL_INTERVAL, this::poll);
+        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> isWaiting));
     }
 
     /** Repeats a write until a server responds. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -30,6 +31,7 @@ final class Router implements Scheduler {
     private static final Duration STATUS_MAX = Duration.ofSeconds(3);
     private static final long ATTEMPT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long PROBE_PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int NONE = -1;
 
     /**
@@ -46,7 +48,7 @@ final class Router implements Scheduler {
     private final List<Server> servers;
     private final List<Runnable> searchWaiters = new ArrayList<>();
     private long routeChanges;
-    private long polledAtNanos = System.nanoTime() - PROBE_PAUSE_NANOS_MIN;
+    private long polledAtNanos = System.nanoTime() - POLL_NANOS;
     private boolean isPolling;
     private int preferred;
     private int leader = NONE;
@@ -168,7 +170,7 @@ final class Router implements Scheduler {
             long elapsed = nowNanos - startNanos;
             long deadline = call.deadline().toNanos();
             long nanos = call.lane() == Lane.RENEWALS
-                    ? pacer.timeoutNanos(servers.get(server).endpoint, elapsed, deadline)
+                    ? pacer.timeoutNanos(servers.get(server).endpoint, pacer.ageNanos(elapsed), deadline)
                     : (deadline - elapsed) / 2;
             return Duration.ofNanos(Math.max(nanos, ATTEMPT_NANOS_MIN));
         }
@@ -213,7 +215,12 @@ final class Router implements Scheduler {
                 if (reply.status() != 429) {
                     failed(server);
                 }
-                pause(Duration.ofSeconds(reply.status() == 429 ? 1 : 0));
+                if (isPaced && reply.status() != 429) {
+                    tried.set(server);
+                    next();
+                } else {
+                    pause(Duration.ofSeconds(reply.status() == 429 ? 1 : 0));
+                }
             }
         }
 
@@ -323,8 +330,19 @@ final class Router implements Scheduler {
         });
     }
 
+    /** Polls the status every 5 s, or every 20 s during a backoff. */
+    void keepPolling(BooleanSupplier isWaitingForLock) {
+        long leftNanos = polledAtNanos + POLL_NANOS * (pacer.isBackingOff() ? 4 : 1) - System.nanoTime();
+        if (leftNanos <= 0) {
+            poll(isWaitingForLock.getAsBoolean());
+        }
+        arm(
+                Duration.ofNanos(leftNanos <= 0 ? POLL_NANOS : Math.min(leftNanos, POLL_NANOS)),
+                () -> keepPolling(isWaitingForLock));
+    }
+
     /** Asks the servers in turn for their status until one knows a leader, and probes those that have failed. */
-    void poll(boolean isWaitingForLock) {
+    private void poll(boolean isWaitingForLock) {
         if (!isPolling && System.nanoTime() - polledAtNanos >= PROBE_PAUSE_NANOS_MIN) {
             isPolling = true;
             polledAtNanos = System.nanoTime();
