@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
@@ -53,15 +54,13 @@ public final class ConfigImport implements AutoCloseable {
         this.processors = processors;
         this.client = client;
         this.deadline = deadline;
-        thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> {
-                    Thread created = new Thread(task, "balsa-config");
-                    created.setDaemon(true);
-                    created.setContextClassLoader(classLoader);
-                    return created;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+        ThreadFactory factory = task -> {
+            Thread created = new Thread(task, "balsa-config");
+            created.setDaemon(true);
+            created.setContextClassLoader(classLoader);
+            return created;
+        };
+        thread = new ScheduledThreadPoolExecutor(1, factory, new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         files = new ImportedFiles(requested(environment), environment, classLoader);
         watch = new FileWatch(client, files.selection(), thread);

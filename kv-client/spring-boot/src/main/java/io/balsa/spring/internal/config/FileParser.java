@@ -83,13 +83,8 @@ final class FileParser {
         if (message.startsWith("Malformed \\u")) {
             return "it has a malformed \\uxxxx escape";
         }
-        return cause.getClass().getSimpleName()
-                + YAML_POSITION
-                        .matcher(message)
-                        .results()
-                        .reduce((context, problem) -> problem)
-                        .map(position -> " at " + position.group(1))
-                        .orElse("");
+        var positions = YAML_POSITION.matcher(message).results().map(position -> " at " + position.group(1));
+        return cause.getClass().getSimpleName() + positions.reduce("", (context, problem) -> problem);
     }
 
     private boolean isActive(String key, PropertySource<?> document) {

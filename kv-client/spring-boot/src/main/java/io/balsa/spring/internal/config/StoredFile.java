@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.core.io.ByteArrayResource;
@@ -44,15 +45,13 @@ final class StoredFile extends ByteArrayResource {
     }
 
     private static byte[] escape(String text) {
-        return NON_ASCII
-                .matcher(text)
-                .replaceAll(match -> match.group(1) == null
-                        ? "$0"
-                        : match.group(1)
-                                .chars()
-                                .mapToObj("\\\\u%04x"::formatted)
-                                .collect(Collectors.joining()))
-                .getBytes(StandardCharsets.US_ASCII);
+        Matcher runs = NON_ASCII.matcher(text);
+        String ascii = runs.replaceAll(match -> match.group(1) == null ? "$0" : unicodeEscapes(match.group(1)));
+        return ascii.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static String unicodeEscapes(String text) {
+        return text.chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining());
     }
 
     @Override
