@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
@@ -137,6 +140,57 @@ class ConfigRepetitionIT {
             push("host: db2");
             assertThat(instance.resolve("${derived}")).isEqualTo("jdbc:db2");
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void overridingADefaultPropertyDoesNotRepeatItsAuthor() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            runs.incrementAndGet();
+            map(environment, "defaultProperties").put("feature", "disabled");
+        };
+        try (Instance instance = files.start()) {
+            push("host: db1\nfeature: enabled");
+            assertThat(instance.resolve("${feature}")).isEqualTo("enabled");
+            push("host: db1");
+            assertThat(instance.resolve("${feature}")).isEqualTo("disabled");
+            assertThat(runs).hasValue(1);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"shared, false", "shared, true", "defaultProperties, false"})
+    void aPostProcessorThatExtendsTheResultOfARepeatedOneIsRepeatedToo(String name, boolean copies) throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            if (!environment.getPropertySources().contains(name)) {
+                environment.getPropertySources().addFirst(new MapPropertySource(name, new HashMap<>()));
+            }
+            map(environment, name).put("url", "jdbc:" + environment.getProperty("host"));
+        };
+        OwnPostProcessor.later = environment -> {
+            runs.incrementAndGet();
+            if (copies) {
+                var copy = new MapPropertySource(name, new HashMap<>(map(environment, name)));
+                environment.getPropertySources().replace(name, copy);
+            }
+            map(environment, name).merge("url", "?ssl", (url, option) -> url + "" + option);
+        };
+        try (Instance instance = files.start()) {
+            for (String host : List.of("db2", "db3")) {
+                push("host: " + host);
+                assertThat(instance.resolve("${url}")).isEqualTo("jdbc:" + host + "?ssl");
+            }
+            push("host: db3\nport: 1");
+            assertThat(runs).hasValue(3);
+        }
+    }
+
+    private static Map<String, Object> map(ConfigurableEnvironment environment, String name) {
+        PropertySource<?> source = environment.getPropertySources().get(name);
+        return ((MapPropertySource) Objects.requireNonNull(source)).getSource();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.spring.internal.config;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,17 +93,22 @@ public final class PostProcessors {
         List<String> order = List.copyOf(Sources.byName(all).keySet());
         Deque<Runnable> restorations = new ArrayDeque<>();
         new ArrayDeque<>(runs).descendingIterator().forEachRemaining(run -> restorations.push(run.undo(all, order)));
+        Set<String> rewritten = new HashSet<>();
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();
-            Run run = isOutdated(old, changes) ? runAgain(old, target) : null;
+            // What it has added to a predecessor's result is missing from the new one.
+            boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target) : null;
             // One that acts only once in a JVM does not read the change, and writes nothing.
-            if (run == null || (!old.isDue && run.values().isEmpty() && !isOutdated(run, changes))) {
+            if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
                 result.add(old);
             } else {
                 result.add(run);
-                Version.differences(old.values(), run.values()).forEach(name -> changes.put(name, true));
+                Set<String> results = Version.differences(old.values(), run.values());
+                results.forEach(name -> changes.put(name, true));
+                List.of(results, old.replacements.keySet()).forEach(rewritten::addAll);
                 changes.replaceAll((name, isListed) -> isListed || !run.wrappers.isEmpty());
             }
         }
@@ -116,9 +122,7 @@ public final class PostProcessors {
      */
     private boolean isOutdated(Run run, Map<String, Boolean> changes) {
         boolean isAffected = !run.wrappers.isEmpty()
-                || run.defaults.stream().anyMatch(changes::containsKey)
-                || changes.keySet().stream()
-                        .anyMatch(name -> run.reads.include(name, changes.getOrDefault(name, false)));
+                || changes.entrySet().stream().anyMatch(one -> run.reads.include(one.getKey(), one.getValue()));
         return run.isDue || (isAffected && !isRunOnce(run.processor));
     }
 

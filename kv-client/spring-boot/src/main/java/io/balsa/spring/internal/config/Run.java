@@ -23,8 +23,10 @@ final class Run {
     final Map<String, PropertySource<?>> added;
     /** The types of the wrappers or copies with which it has replaced imported sources. */
     final Set<Class<?>> wrappers = new HashSet<>();
-    /** The names of the default properties that it has written. */
-    final Set<String> defaults;
+    /** The sources that it has added or replaced, by name, without the imported ones and the default properties. */
+    final Map<String, PropertySource<?>> replacements;
+    /** The names of the sources and default properties that it has written, which may be a predecessor's results. */
+    final Set<String> written;
 
     @Nullable
     RuntimeException failure;
@@ -32,7 +34,9 @@ final class Run {
     boolean isDue;
 
     private final Map<String, PropertySource<?>> before;
-    private final Map<String, PropertySource<?>> replacements;
+    /** The names of the default properties that it has written. */
+    private final Set<String> defaults;
+
     private final Map<String, Object> defaultsBefore;
     private final Map<String, Object> defaultsAfter;
 
@@ -42,6 +46,7 @@ final class Run {
         MutablePropertySources all = environment.getPropertySources();
         before = Sources.byName(all);
         defaultsBefore = Sources.values(all.get(Sources.DEFAULTS));
+        Map<String, Object> maps = copyMaps(before);
         try {
             reads.record(all, () -> action.accept(environment));
         } catch (RuntimeException thrown) {
@@ -60,6 +65,15 @@ final class Run {
         replacements.keySet().removeIf(name -> name.startsWith(Slot.SCHEME) || name.equals(Sources.DEFAULTS));
         added = new HashMap<>(replacements);
         added.keySet().removeAll(before.keySet());
+        written = new HashSet<>(Version.differences(maps, copyMaps(before)));
+        List.of(defaults, replacements.keySet()).forEach(written::addAll);
+    }
+
+    /** Returns a copy of each source's plain map, into which a post-processor can write. */
+    private static Map<String, Object> copyMaps(Map<String, PropertySource<?>> sources) {
+        Map<String, Object> maps = new HashMap<>();
+        sources.forEach((name, one) -> maps.put(name, one.getSource() instanceof HashMap<?, ?> map ? map.clone() : ""));
+        return maps;
     }
 
     /**
