@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files to push. It follows the links that stay inside the directory. */
@@ -48,6 +49,8 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
     private final SortedMap<Key, KeyValue> files = new TreeMap<>();
     /** The real name of each file that was found, which differs from its own behind a link. */
     private final Map<String, String> realNames = new HashMap<>();
+    /** The real name of the directory that each link leads to, by the link's name. */
+    private final Map<String, String> links = new HashMap<>();
     /** The directories in which Git applies its own rules: the root, submodules and nested repositories. */
     private final List<Path> repositories = new ArrayList<>();
 
@@ -100,7 +103,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
 
     /**
      * Returns the tracked paths that are neither excluded nor in the working tree, as in a sparse checkout or a submodule that is not
-     * checked out. A missing directory stands for its files.
+     * checked out. A missing directory stands for its files. A path is also listed under each link that leads to it.
      */
     SortedSet<String> absentPaths() {
         Set<String> names = new HashSet<>(tracked == null ? Set.of() : tracked);
@@ -109,15 +112,24 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
         for (String name : names) {
             Path path = root.resolve(FileNames.toPath(name));
             boolean isDirectory = Files.isDirectory(path, NOFOLLOW_LINKS);
-            if ((isDirectory || !Files.exists(path, NOFOLLOW_LINKS))
-                    && !exclusions.match(name + (isDirectory ? "/" : ""))) {
-                absent.add(FileNames.parents(name).stream()
-                        .filter(parent -> !Files.exists(root.resolve(FileNames.toPath(parent))))
-                        .findFirst()
-                        .orElse(name));
+            if (isDirectory || !Files.exists(path, NOFOLLOW_LINKS)) {
+                Stream<String> linked = links.entrySet().stream()
+                        .filter(link -> (name + "/").startsWith(link.getValue() + "/"))
+                        .map(link ->
+                                link.getKey() + name.substring(link.getValue().length()));
+                Stream.concat(Stream.of(name), linked)
+                        .filter(each -> !exclusions.match(each + (isDirectory ? "/" : "")))
+                        .forEach(each -> absent.add(outermostMissing(each)));
             }
         }
         return absent;
+    }
+
+    private String outermostMissing(String name) {
+        return FileNames.parents(name).stream()
+                .filter(parent -> !Files.exists(root.resolve(FileNames.toPath(parent))))
+                .findFirst()
+                .orElse(name);
     }
 
     /**
@@ -148,6 +160,9 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
             return FileVisitResult.SKIP_SUBTREE;
         }
         boolean isReal = realPath(directory).equals(directory);
+        if (Files.isSymbolicLink(directory)) {
+            links.put(FileNames.lenient(root, directory), FileNames.lenient(root, realPath(directory)));
+        }
         if (directory.equals(root)
                 ? Git.isInRepository(root)
                 : isReal && Files.exists(directory.resolve(Git.DIRECTORY))) {

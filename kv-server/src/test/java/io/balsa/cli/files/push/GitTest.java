@@ -128,6 +128,26 @@ final class GitTest extends SharedServer {
         assertThat(keys()).isEqualTo(all);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rm config/sub/b", "git submodule deinit -q -f config/rules"})
+    void pruneKeepsTheKeysBehindALinkToAnAbsentPath(String removal) throws Exception {
+        write("library/b", "1");
+        write("config/sub/b", "1");
+        Files.createSymbolicLink(directory.resolve("config/sub/rules"), Path.of("../rules"));
+        assertThat(
+                        shell(
+                                "(cd library; git init -q; git add .; git -c user.name=test -c user.email=test@example.org commit -qm first);"
+                                        + " git -c protocol.file.allow=always submodule -q add \"$PWD/library\" config/rules; git add config"))
+                .isZero();
+        push("--yes", "--tracked", "--prune").exits(0);
+        List<String> all = keys();
+        assertThat(all).contains("p/link/b", "p/sub/rules/b", "p/link/rules/b");
+
+        assertThat(shell(removal)).isZero();
+        server.follow(push("--yes", "--tracked", "--prune").exits(4), "push").exits(0);
+        assertThat(keys()).isEqualTo(all);
+    }
+
     @Test
     void noContentsAreShownIfGitRejectsTheRepository() throws IOException {
         write(".git/config", "[invalid");
