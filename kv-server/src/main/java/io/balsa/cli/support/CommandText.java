@@ -1,8 +1,11 @@
 package io.balsa.cli.support;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,6 +45,19 @@ public record CommandText(String name, List<String> parameters, Map<String, List
                 .flatMap(parameter -> parameter.originalStringValues().stream())
                 .toList();
         return new CommandText(line.getCommandName(), parameters, options);
+    }
+
+    /** Adds the connection options that were set by environment variables, for a shell that lacks those variables. */
+    public CommandText withVariables(Map<String, String> environment) {
+        CommandText command = this;
+        for (String setting : List.of("endpoints", "cacert", "cert", "key", "token-file", "write-sessions")) {
+            String variable = "BALSA_" + setting.toUpperCase(Locale.ROOT).replace('-', '_');
+            String value = environment.getOrDefault(variable, "");
+            if (!value.isEmpty() && !options.containsKey("--" + setting)) {
+                command = command.with("--" + setting, value);
+            }
+        }
+        return command;
     }
 
     /** Returns another command for the same cluster. */
@@ -87,7 +103,7 @@ public record CommandText(String name, List<String> parameters, Map<String, List
         return String.join(" ", words);
     }
 
-    /** Quotes a word for a shell. Control characters are escaped, because a message is one line. */
+    /** Quotes a word for a shell. Control characters and line separators are escaped, because a message is one line. */
     private static String quoted(String word) {
         if (word.matches("[\\w./:,@%+-]+")) {
             return word;
@@ -96,8 +112,12 @@ public record CommandText(String name, List<String> parameters, Map<String, List
     }
 
     private static String inQuotes(int c) {
-        if (c < ' ' || c == 0x7f) {
-            return "'$'\\" + Integer.toOctalString(c) + "''";
+        if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029) {
+            StringBuilder escaped = new StringBuilder("'$'");
+            for (byte each : Character.toString(c).getBytes(UTF_8)) {
+                escaped.append('\\').append(Integer.toOctalString(Byte.toUnsignedInt(each)));
+            }
+            return escaped + "''";
         }
         return c == '\'' ? "'\\''" : Character.toString(c);
     }

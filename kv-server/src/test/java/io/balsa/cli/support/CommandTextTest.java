@@ -31,8 +31,26 @@ final class CommandTextTest {
     }
 
     @Test
+    void variablesBecomeOptionsExceptForTheToken() {
+        Map<String, String> environment = Map.of(
+                "BALSA_ENDPOINTS",
+                "a,b",
+                "BALSA_CACERT",
+                "other",
+                "BALSA_CERT",
+                "",
+                "BALSA_TOKEN_FILE",
+                "file",
+                "BALSA_TOKEN",
+                "secret");
+        assertThat(typed("pull dir --prefix p --cacert ca").withVariables(environment))
+                .hasToString("balsa pull dir --prefix p --cacert ca --endpoints a,b --token-file file");
+    }
+
+    @Test
     void shellReadsEveryWordUnchanged() throws Exception {
-        List<String> words = List.of("", "a b", "it's", "$HOME `id` \\ \"; ~ *", "two\n1ines\t", "имя", "#");
+        List<String> words =
+                List.of("", "a b", "it's", "$HOME `id` \\ \"; ~ *", "two\n1ines\t", "имя", "#", "a\u0085\u2028b");
         String text = new CommandText("get", words, Map.of()).toString();
         assertThat(ExitCodes.oneLine(text)).isEqualTo(text);
         Process shell = new ProcessBuilder("bash").start();

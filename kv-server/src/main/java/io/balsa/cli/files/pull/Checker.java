@@ -69,7 +69,7 @@ final class Checker {
         }
         String remedy = suspectsInstalled
                 ? "the installed files fail it too; if they are the cause, stop this pull, and run: "
-                        + reporter.pullWithoutCheck() + "; then reload the service; otherwise "
+                        + reporter.pullWithoutCheck() + "; then reload the service, and restart this pull; otherwise "
                 : "";
         throw new PullException(
                 ExitCodes.CONDITION_FAILED, failed + "; no file was changed; " + remedy + reporter.remedies(wanted));

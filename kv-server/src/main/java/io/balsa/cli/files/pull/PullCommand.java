@@ -152,7 +152,9 @@ public final class PullCommand implements Callable<Integer> {
     }
 
     private Puller puller(BalsaClient client, TargetDirectory target, Messages messages) {
-        Reporter reporter = new Reporter(client, CommandText.of(line()), messages::print);
+        // The messages go to a service's log, and their reader has a different environment.
+        Reporter reporter =
+                new Reporter(client, CommandText.of(line()).withVariables(System.getenv()), messages::print);
         PrefixSource source = new PrefixSource(client, Objects.requireNonNull(prefix), events::release, reporter);
         Duration waitMax = Objects.requireNonNullElse(lockTimeout, RolloutLock.YEAR);
         RolloutLock rollout = lock == null

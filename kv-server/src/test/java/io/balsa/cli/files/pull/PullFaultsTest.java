@@ -1,6 +1,7 @@
 package io.balsa.cli.files.pull;
 
 import static io.balsa.cli.files.FilesServer.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.Balsa;
@@ -163,6 +164,19 @@ final class PullFaultsTest {
         server.client.deletePrefix("p/many/");
         server.client.delete("p/a/conflict");
         awaitContent("1");
+    }
+
+    @Test
+    void advisedCommandNamesTheEndpointsFromTheEnvironment() throws Exception {
+        List<String> command = new ArrayList<>(ServerProcess.java());
+        command.addAll(List.of("pull", host.toString(), "--prefix=p", "--check=false"));
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("BALSA_ENDPOINTS", server.node.url);
+        Process pull = builder.start();
+        processes.add(pull.toHandle());
+        assertThat(pull.getErrorStream())
+                .asString(UTF_8)
+                .contains("run: balsa rollback --endpoints " + server.node.url);
     }
 
     /** Starts a pull of a change in its own process, and waits until its reload runs. That ends with the file {@code running}. */
