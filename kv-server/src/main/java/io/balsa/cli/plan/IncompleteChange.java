@@ -108,7 +108,8 @@ public final class IncompleteChange {
 
     /** Returns the ways to end this change, for a message of the running command. */
     public String remedies(CommandText running) {
-        return "if it was interrupted, repeat it; to return to the revision before it, run: "
-                + rollback(running, prefix, firstRevision - 1);
+        long before = firstRevision - 1;
+        return "if it was interrupted, repeat it; to undo it and every other change under that prefix after revision "
+                + before + ", run: " + rollback(running, prefix, before);
     }
 }

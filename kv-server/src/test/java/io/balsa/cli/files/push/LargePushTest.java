@@ -140,6 +140,9 @@ final class LargePushTest extends SharedServer {
                         .exits(4);
             default -> server.rollBack("p/deep/", good, "--files").exits(4);
         };
+        if (!command.equals("push")) {
+            assertThat(stopped.err()).contains("and every other change under that prefix");
+        }
         server.follow(stopped, "rollback").exits(0);
         assertThat(stored()).isEqualTo(contents(entries("p/", good)));
     }
