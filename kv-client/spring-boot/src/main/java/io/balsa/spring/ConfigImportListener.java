@@ -7,6 +7,7 @@ import io.balsa.spring.internal.config.ConfigImport;
 import io.balsa.spring.internal.config.PostProcessors;
 import io.balsa.spring.internal.config.PostProcessors.Processor;
 import io.balsa.spring.internal.config.Version;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -151,10 +152,15 @@ final class ConfigImportListener implements SmartApplicationListener {
                 return;
             }
             lacksFiles = !tryToLoad(isFinal);
+            String[] profiles = environment.getActiveProfiles();
             if (!lacksFiles) {
                 processors.catchUp(seen, loaded);
             }
-            settings = settings();
+            boolean hasOtherProfiles = !Arrays.equals(profiles, environment.getActiveProfiles());
+            settings = hasOtherProfiles ? List.of() : settings();
+            if (hasOtherProfiles && isFinal) {
+                update(true);
+            }
         }
 
         /** Returns whether the environment now has the files, or needs none. */

@@ -217,6 +217,33 @@ class ConfigRepetitionIT {
         }
     }
 
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(booleans = {false, true})
+    void theFilesDetermineTheProfileThatAPostProcessorActivatesEvenIfTheyLoadLate(boolean isLate) throws Exception {
+        files.push("application-dev.yml", "debug-port: 5005");
+        files.push("application-prod.yml", "stage: overridden\nhost: db1");
+        files.push("application.yml", "stage: prod");
+        OwnPostProcessor.action = environment -> {
+            String stage = environment.getProperty("stage", "dev");
+            if (!stage.equals("overridden")) {
+                environment.addActiveProfile(stage);
+            }
+        };
+        OwnPostProcessor.order = ConfigDataEnvironmentPostProcessor.ORDER + 1;
+        OwnPostProcessor.later = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        try (TestCluster other = TestCluster.start(1)) {
+            other.kill("n1");
+            try (Instance instance = files.start("balsa.endpoints=" + (isLate ? other : cluster).url("n1"))) {
+                assertThat(instance.context.getEnvironment().getActiveProfiles())
+                        .containsExactly("prod");
+                assertThat(instance.resolve("${host} ${debug-port:none}")).isEqualTo("db1 none");
+            }
+        }
+    }
+
     @Test
     @Tag("slow")
     void aReconnectionRunsNothingEvenAfterAFailure() throws Exception {

@@ -99,10 +99,11 @@ public final class PostProcessors {
             Runnable restoration = restorations.pop();
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, previous) : null;
             // One that acts only once in a JVM does not read the change, and writes nothing.
             if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
+                old.profiles.forEach(target::addActiveProfile);
                 result.add(old);
             } else {
                 result.add(run);
@@ -126,7 +127,10 @@ public final class PostProcessors {
         return run.isDue || (isAffected && !isRunOnce(run.processor));
     }
 
-    private Run runAgain(Run old, ConfigurableEnvironment target) {
+    private Run runAgain(Run old, ConfigurableEnvironment target, Version seen) {
+        // A profile that it has chosen without any file is a guess. Any other stays, since its file may be the change.
+        List<String> guessed = seen.equals(Version.NONE) ? old.profiles : List.of();
+        target.setActiveProfiles(Run.profilesExcept(guessed, target).toArray(String[]::new));
         Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
         if (run.failure == null) {
             return run;

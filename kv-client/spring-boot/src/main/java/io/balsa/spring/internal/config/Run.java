@@ -1,5 +1,7 @@
 package io.balsa.spring.internal.config;
 
+import static java.util.function.Predicate.not;
+
 import io.balsa.spring.internal.config.PostProcessors.Processor;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -27,6 +30,8 @@ final class Run {
     final Map<String, PropertySource<?>> replacements;
     /** The names of the sources and default properties that it has written, which may be a predecessor's results. */
     final Set<String> written;
+    /** The profiles that it has activated. */
+    final List<String> profiles;
 
     @Nullable
     RuntimeException failure;
@@ -47,11 +52,13 @@ final class Run {
         before = Sources.byName(all);
         defaultsBefore = Sources.values(all.get(Sources.DEFAULTS));
         Map<String, Object> maps = copyMaps(before);
+        List<String> active = List.of(environment.getActiveProfiles());
         try {
             reads.record(all, () -> action.accept(environment));
         } catch (RuntimeException thrown) {
             failure = thrown;
         }
+        profiles = profilesExcept(active, environment);
         defaultsAfter = Sources.values(all.get(Sources.DEFAULTS));
         defaults = Version.differences(defaultsBefore, defaultsAfter);
         before.forEach((name, source) -> {
@@ -67,6 +74,12 @@ final class Run {
         added.keySet().removeAll(before.keySet());
         written = new HashSet<>(Version.differences(maps, copyMaps(before)));
         List.of(defaults, replacements.keySet()).forEach(written::addAll);
+    }
+
+    static List<String> profilesExcept(List<String> others, ConfigurableEnvironment environment) {
+        return Stream.of(environment.getActiveProfiles())
+                .filter(not(others::contains))
+                .toList();
     }
 
     /** Returns a copy of each source's plain map, into which a post-processor can write. */
