@@ -184,8 +184,7 @@ public final class ConfigImport implements AutoCloseable {
     /** {@return the health details, which contain no values} */
     public Map<String, Object> details() {
         Version version = sources.version();
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("revision", version.revision());
+        Map<String, Object> details = new LinkedHashMap<>(Map.of("revision", version.revision()));
         details.put("files", version.files());
         List<String> problems = updates == null ? List.of() : updates.problems().toList();
         if (!problems.isEmpty()) {

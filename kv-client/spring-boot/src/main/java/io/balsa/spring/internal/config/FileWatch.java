@@ -138,10 +138,7 @@ final class FileWatch implements WatchListener {
                 change.now().ifPresentOrElse(marker -> markers.put(key, printable(marker)), () -> markers.remove(key));
             } else if (key != null && selection.files.contains(key)) {
                 isRelevant = true;
-                if (change.now().isPresent()) {
-                    files.put(key, change.now().get());
-                } else {
-                    files.remove(key);
+                if (files.compute(key, (unused, old) -> change.now().orElse(null)) == null) {
                     deleted.add(key);
                 }
             }

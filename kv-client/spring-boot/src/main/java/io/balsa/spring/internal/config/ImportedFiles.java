@@ -123,11 +123,9 @@ final class ImportedFiles {
                     continue;
                 }
                 // Spring loads a file once in each context.
-                boolean isFirst = found.add(file.key());
-                if (bootstrapParsers.containsKey(slot) && !file.isFallback()) {
-                    isFirst = foundInBootstrap.add(file.key());
-                }
-                if (isFirst) {
+                boolean isNew = found.add(file.key());
+                boolean isInBootstrap = bootstrapParsers.containsKey(slot) && !file.isFallback();
+                if (isInBootstrap ? foundInBootstrap.add(file.key()) : isNew) {
                     ofSlot.addAll(own.parse(file.key(), file.extension(), stored.valueBytes()));
                     if (file.isFallback()) {
                         warnings.add(

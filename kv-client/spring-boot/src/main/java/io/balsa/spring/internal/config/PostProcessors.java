@@ -129,8 +129,9 @@ public final class PostProcessors {
 
     private Run runAgain(Run old, ConfigurableEnvironment target, Version seen) {
         // A profile that it has chosen without any file is a guess. Any other stays, since its file may be the change.
-        List<String> guessed = seen.equals(Version.NONE) ? old.profiles : List.of();
-        target.setActiveProfiles(Run.profilesExcept(guessed, target).toArray(String[]::new));
+        List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
+        profiles.removeAll(seen.equals(Version.NONE) ? old.profiles : List.of());
+        target.setActiveProfiles(profiles.toArray(String[]::new));
         Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
         if (run.failure == null) {
             return run;

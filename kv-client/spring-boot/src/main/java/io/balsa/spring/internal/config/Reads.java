@@ -1,9 +1,10 @@
 package io.balsa.spring.internal.config;
 
+import java.lang.StackWalker.StackFrame;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MutablePropertySources;
@@ -46,13 +47,10 @@ final class Reads {
     }
 
     static void listed() {
-        if (RUNNING.get() != null && !StackWalker.getInstance().walk(Reads::hasAdapter)) {
+        Predicate<StackFrame> isAdapter = frame -> frame.getClassName().startsWith(ADAPTERS);
+        if (RUNNING.get() != null && StackWalker.getInstance().walk(frames -> frames.noneMatch(isAdapter))) {
             requested(ROOT);
         }
-    }
-
-    private static boolean hasAdapter(Stream<StackWalker.StackFrame> frames) {
-        return frames.anyMatch(frame -> frame.getClassName().startsWith(ADAPTERS));
     }
 
     /**

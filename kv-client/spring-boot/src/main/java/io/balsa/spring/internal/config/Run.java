@@ -1,7 +1,5 @@
 package io.balsa.spring.internal.config;
 
-import static java.util.function.Predicate.not;
-
 import io.balsa.spring.internal.config.PostProcessors.Processor;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -58,7 +55,8 @@ final class Run {
         } catch (RuntimeException thrown) {
             failure = thrown;
         }
-        profiles = profilesExcept(active, environment);
+        profiles = new ArrayList<>(List.of(environment.getActiveProfiles()));
+        profiles.removeAll(active);
         defaultsAfter = Sources.values(all.get(Sources.DEFAULTS));
         defaults = Version.differences(defaultsBefore, defaultsAfter);
         before.forEach((name, source) -> {
@@ -74,12 +72,6 @@ final class Run {
         added.keySet().removeAll(before.keySet());
         written = new HashSet<>(Version.differences(maps, copyMaps(before)));
         List.of(defaults, replacements.keySet()).forEach(written::addAll);
-    }
-
-    static List<String> profilesExcept(List<String> others, ConfigurableEnvironment environment) {
-        return Stream.of(environment.getActiveProfiles())
-                .filter(not(others::contains))
-                .toList();
     }
 
     /** Returns a copy of each source's plain map, into which a post-processor can write. */
