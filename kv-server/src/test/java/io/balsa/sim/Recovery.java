@@ -195,7 +195,7 @@ final class Recovery {
     /**
      * Waits until every diverged server is detected and replaced, which may change the leader. Only applied state can
      * be compared, and with tiny messages and windows a follower never catches up under load. After a first timeout,
-     * clients therefore pause while any server lags.
+     * clients therefore pause while any server lags, and the wait continues while that lag shrinks.
      */
     private void awaitDivergenceDetection() {
         long electionMicros = simulation.faults.timeouts.electionMillisMax() * 1_000L;
@@ -203,6 +203,7 @@ final class Recovery {
         long until = simulation.scheduler.nowMicros() + timeoutMicros;
         long alarms = simulation.counts().getOrDefault("divergence detected", 0L);
         boolean extended = false;
+        long lag = Long.MAX_VALUE;
         boolean needsRestart =
                 simulation.members().stream().anyMatch(server -> server.process() == null); // Just quarantined.
         while (simulation.members().stream().anyMatch(SimulatedServer::isSuspect)) {
@@ -213,9 +214,10 @@ final class Recovery {
                     .toList();
             simulation.setClientsPaused(
                     extended && simulation.members().stream().anyMatch(this::isBehind));
-            if (simulation.scheduler.nowMicros() >= until && !extended) {
+            if (simulation.scheduler.nowMicros() >= until && maxApplyLag() < lag) {
                 extended = true;
-                until += 2 * timeoutMicros + maxApplyLag() * REPLICATION_STEP_MICROS; // Adds time to catch up.
+                lag = maxApplyLag();
+                until += 2 * timeoutMicros + lag * REPLICATION_STEP_MICROS; // Adds time to catch up.
             } else if (simulation.scheduler.nowMicros() >= until) {
                 // An earlier alarm counts, because it is not repeated while a membership change cannot commit.
                 boolean hasAlarm = simulation.counts().getOrDefault("divergence detected", 0L) > alarms

@@ -78,6 +78,13 @@ class SimulationTest {
 
     @Test
     @Tag("extended")
+    void aDivergedLearnerIsDetectedOnceItHasSlowlyCaughtUp() {
+        Simulation.Result result = Simulation.run(7_312_578, FrozenRuns.features(13_000_000_000L));
+        assertThat(result.counts()).containsKeys("divergence detected", "write", "read");
+    }
+
+    @Test
+    @Tag("extended")
     void simulationPassesWhenASlowVoterDelaysAMemberRemoval() {
         assertThat(FrozenRuns.run(122_602_301).counts()).containsKeys("write", "read");
     }
