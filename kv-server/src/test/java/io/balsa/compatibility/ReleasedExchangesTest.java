@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,10 @@ final class ReleasedExchangesTest {
             "GET /v1/limits: $.keyBytes was 480 and is 4096",
             "GET /v1/limits: $.appendPrefixBytes was 460 and is 4076",
             "GET /v1/limits: $.requestLineBytes was 8192 and is 49152");
+
+    /** The default depends on the machine, and is between 12,000 and 20,000. */
+    private static final Pattern CONNECTIONS_RAISED =
+            Pattern.compile("GET /v1/limits: \\$\\.connections was \\d+ and is (1[2-9]\\d{3}|20000)");
 
     /** What there was not, and is today. */
     private static final Set<String> ADDED = Set.of("POST /v1/kv/greeting", "PUT /v1/kv/" + "k".repeat(481));
@@ -61,6 +66,7 @@ final class ReleasedExchangesTest {
             server.terminate();
         }
         missing.removeAll(RAISED);
+        missing.removeIf(CONNECTIONS_RAISED.asMatchPredicate());
         assertThat(missing).containsExactlyInAnyOrderElementsOf(CORRECTED.getOrDefault(commit, Set.of()));
     }
 
