@@ -2,6 +2,7 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.ClusterExchanges;
@@ -61,6 +62,11 @@ final class ReleasedExchangesTest {
         Build.start(server);
         List<String> missing;
         try {
+            // The journal reports an election 300 ms after its result, and the replay can be faster.
+            KvHttp http = new KvHttp();
+            Build.await(
+                    "the election is recorded",
+                    () -> http.read(server.http(), "/metrics").body().contains("balsa_elections_total"));
             missing = missing(recorded, Exchange.replay(recorded, server));
         } finally {
             server.terminate();
