@@ -43,7 +43,8 @@ public final class Manual {
             ```
 
             The dashboard is at <http://127.0.0.1:8081/ui/>. Keep the data outside this directory, which an upgrade replaces.
-            `lib/balsa.jar` includes the Java client, so `java -cp lib/balsa.jar Example.java` runs a program that uses it.
+            `share/maven` has the Java client and the other libraries, with their sources. [Install them](docs/using/java.md#install) to
+            build the Maven examples or your own project.
 
             | To | Read |
             |---|---|

@@ -44,6 +44,10 @@
       <outputDirectory/>
     </fileSet>
     <fileSet>
+      <directory>${libraries}</directory>
+      <outputDirectory>share/maven</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${root}/deploy/local</directory>
       <outputDirectory>lib</outputDirectory>
       <includes>

@@ -15,6 +15,8 @@
   <properties>
     <root>${project.basedir}/../..</root>
     <documents>${project.build.directory}/documents</documents>
+    <!-- Named after the version, so that the libraries of an earlier build are not packed. -->
+    <libraries>${project.build.directory}/maven-${project.version}</libraries>
     <maintainer>The Balsa authors &lt;balsa@localhost&gt;</maintainer>
   </properties>
   <dependencies>
@@ -23,6 +25,19 @@
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <!-- The same for the libraries: the starter is built after all others. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
   <build>
@@ -69,6 +84,25 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/Libraries.java</argument>
+                <argument>${root}</argument>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.version}</argument>
+                <argument>${libraries}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -110,7 +144,7 @@
               <attach>false</attach>
               <controlDir>${project.basedir}/debian</controlDir>
               <deb>${project.build.directory}/balsa.deb</deb>
-              <!-- Nearly all of it is a jar, which xz takes long to shrink a little. -->
+              <!-- Nearly all of it is jars, which xz takes long to shrink a little. -->
               <compression>gzip</compression>
               <propertyPrefix/>
               <dataSet>
@@ -147,6 +181,14 @@
                   <src>${root}/kv-server/target/kv-server.jar</src>
                   <dst>/usr/share/balsa/lib/balsa.jar</dst>
                   <type>file</type>
+                </data>
+                <data>
+                  <src>${libraries}</src>
+                  <type>directory</type>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/balsa/maven</prefix>
+                  </mapper>
                 </data>
                 <data>
                   <type>link</type>
@@ -195,6 +237,11 @@
                 <data>
                   <src>${project.basedir}/copyright</src>
                   <dst>/usr/share/doc/balsa/copyright</dst>
+                  <type>file</type>
+                </data>
+                <data>
+                  <src>${project.basedir}/lintian-overrides</src>
+                  <dst>/usr/share/lintian/overrides/balsa</dst>
                   <type>file</type>
                 </data>
                 <data>
