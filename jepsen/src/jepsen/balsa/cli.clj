@@ -100,7 +100,7 @@
   (when (or full? (not (true? valid?)))
     (pprint/pprint results))
   (run! println (progress/counts results))
-  (println (progress/judged results))
+  (run! println (progress/periods results))
   (println (progress/verdict test results))
   (run! println (progress/files test))
   valid?)

@@ -45,20 +45,28 @@
          " (--seed " seed ").")))
 
 (defn counts
-  "Returns sentences that state how often each fault took effect, how many calls had no result, and how many batches the
-  servers served."
-  [{:keys [batches], {:keys [by-fault]} :evidence, {{:keys [ok fail info]} :calls} :errors}]
-  (cond-> []
-    (seq by-fault) (conj (str "Faults that took effect: "
-                              (str/join ", " (for [[kind n] by-fault] (str (name kind) " " n))) "."))
-    (pos? (+ ok fail info)) (conj (str "Calls without a result: " (+ fail info) " of " (+ ok fail info)
-                                       " (" fail " not applied, " info " with an unknown outcome)."))
-    batches (conj (str "Batches served: at least " (:count batches) "."))))
+  "Returns sentences that state how often each fault took effect, how many calls had no result and why, and how many batches
+  the servers served."
+  [{:keys [batches], {:keys [by-fault faults]} :evidence, {{:keys [ok fail info]} :calls} :errors}]
+  (let [unfinished (+ fail info)]
+    (cond-> []
+      (seq by-fault) (conj (str "Faults that took effect: "
+                                (str/join ", " (for [[kind n] by-fault] (str (name kind) " " n))) "."))
+      (pos? unfinished) (conj (str "Calls without a result: " unfinished " of " (+ ok unfinished)
+                                   " (" fail " not applied, " info " with an unknown outcome)."))
+      (and (pos? unfinished) (pos? faults))
+      (conj "That is expected under faults: clients keep calling servers that are down, cut off or without a leader.")
+      batches (conj (str "Batches served: at least " (:count batches) ".")))))
 
-(defn judged
-  "Returns a sentence that states how many periods the liveness and attribution checkers evaluated."
-  [{:keys [liveness attribution]}]
-  (str "Periods judged: " (:judged liveness) " for liveness, " (:judged attribution) " for attribution."))
+(defn periods
+  "Returns a sentence for the liveness checker and one for the attribution checker, with the number of periods that it
+  evaluated. Omits a checker that evaluated none, as is usual in a short run."
+  [results]
+  (for [[checker subject] [[:liveness "that a healthy majority serves requests"]
+                           [:attribution "that the health report names the faulty servers"]]
+        :let [n (:judged (checker results) 0)]
+        :when (pos? n)]
+    (str "Checked in " (counted n "period") " " subject ".")))
 
 (defn files
   "Returns one line for each report file of the run, with the file's path."

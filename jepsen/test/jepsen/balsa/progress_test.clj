@@ -27,8 +27,19 @@
 (deftest the-summary-counts-faults-and-calls
   (is (= ["Faults that took effect: kill 2, power 0."
           "Calls without a result: 3 of 10 (1 not applied, 2 with an unknown outcome)."
+          "That is expected under faults: clients keep calling servers that are down, cut off or without a leader."
           "Batches served: at least 12."]
-         (progress/counts {:evidence {:by-fault (sorted-map :power 0 :kill 2)}
+         (progress/counts {:evidence {:by-fault (sorted-map :power 0 :kill 2), :faults 2}
                            :errors {:calls {:ok 7, :fail 1, :info 2}}
                            :batches {:count 12}})))
-  (is (= [] (progress/counts {:evidence {:by-fault {}}, :errors {:calls {:ok 0, :fail 0, :info 0}}}))))
+  (is (= [] (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:ok 5, :fail 0, :info 0}}}))))
+
+(deftest failed-calls-are-not-expected-without-a-fault
+  (is (= ["Calls without a result: 1 of 8 (1 not applied, 0 with an unknown outcome)."]
+         (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:ok 7, :fail 1, :info 0}}}))))
+
+(deftest the-summary-omits-checkers-without-a-period
+  (is (= ["Checked in 1 period that a healthy majority serves requests."
+          "Checked in 2 periods that the health report names the faulty servers."]
+         (progress/periods {:liveness {:judged 1}, :attribution {:judged 2}})))
+  (is (= [] (progress/periods {:liveness {:judged 0}, :attribution {:judged 0}}))))
