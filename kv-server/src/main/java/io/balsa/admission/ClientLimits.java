@@ -11,10 +11,15 @@ public record ClientLimits(int connectionsMax, long requestsPerSecondMax, long b
     /** No rate limits, and a connection limit that leaves some of the server's connections to other clients. */
     public static final ClientLimits DEFAULT = new ClientLimits(11_000, 0, 0);
 
-    /** The value of {@code connectionsMax} in a configuration that leaves it to {@link #within}. */
+    /** The value of {@code connectionsMax} if none is configured. {@link #within} replaces it with the actual limit. */
     public static final int DERIVED = 0;
 
-    /** Replaces a {@link #DERIVED} connection limit by one that leaves a twelfth of the server's to other clients. */
+    /**
+     * Resolves a {@link #DERIVED} connection limit to eleven twelfths of the server's limit, so that one address cannot take all
+     * connections.
+     *
+     * @return these limits unchanged if the connection limit was set explicitly
+     */
     public ClientLimits within(int serverConnectionsMax) {
         return connectionsMax == DERIVED
                 ? new ClientLimits(

@@ -52,7 +52,7 @@ public final class ConfigUpdates {
     private final Target target;
     private final CreationGate gate = new CreationGate();
     private final @Nullable CloudRefresh cloud;
-    /** Keeps the changes apart from Spring Cloud's refresh. */
+    /** Held while a change is applied. Spring Cloud's refresh takes the same lock, so the two never run concurrently. */
     private final Object lock;
 
     private final AtomicBoolean isQueued = new AtomicBoolean();
