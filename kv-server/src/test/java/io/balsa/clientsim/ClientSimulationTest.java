@@ -48,6 +48,12 @@ final class ClientSimulationTest {
         run(LongStream.of(50_064, 240_489_500, 240_489_532));
     }
 
+    @Test
+    @Tag("slow")
+    void probeOfAHungAddressCostsOnlyTheConnectTimeout() throws Exception {
+        run(LongStream.of(8_100_023));
+    }
+
     /** Ends at the first failure, because planted bugs use this test. */
     @Test
     @Tag("on-demand")

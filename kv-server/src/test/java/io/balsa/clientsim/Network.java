@@ -92,6 +92,7 @@ final class Network implements AutoCloseable {
     private final Random random;
     private final List<HttpProxy> proxies = new ArrayList<>();
     private final Set<HttpProxy.Link> withheld = ConcurrentHashMap.newKeySet();
+    private final Set<HttpProxy.Link> hungProbes = ConcurrentHashMap.newKeySet();
     private final AtomicReference<HttpProxy.Request> copied = new AtomicReference<>();
     private final int namePort = Ports.free();
     private volatile List<LocalNode> servers;
@@ -257,9 +258,13 @@ final class Network implements AutoCloseable {
             if (!isStream(request)) {
                 withheld.add(client);
             }
+            if (pause == 0 && request.path().equals("/v1/limits")) {
+                hungProbes.add(client);
+            }
             time.pause(pause > 0 ? pause : 200);
         }
         withheld.remove(client);
+        hungProbes.remove(client);
     }
 
     static boolean isStream(HttpProxy.Request request) {
@@ -269,6 +274,11 @@ final class Network implements AutoCloseable {
     /** Returns the number of requests that cannot get a response unless time passes. */
     long withheld() {
         return withheld.stream().filter(HttpProxy.Link::isOpen).count();
+    }
+
+    /** Returns whether a client is probing the address of a server that hangs. Only real time ends that wait. */
+    boolean hasHungProbe() {
+        return hungProbes.stream().anyMatch(HttpProxy.Link::isOpen);
     }
 
     int connections() {

@@ -25,10 +25,13 @@ final class SimulatedTime {
     final ManualClock clock = new ManualClock();
     boolean areServersStalled;
     private final BooleanSupplier isBusy;
+    private final BooleanSupplier awaitsRealTimeout;
     private final LeaseTime leaseTime;
 
-    SimulatedTime(BooleanSupplier isBusy, LeaseTime leaseTime) {
+    /** Creates a time that runs no faster than real time while a client {@code awaitsRealTimeout}. */
+    SimulatedTime(BooleanSupplier isBusy, BooleanSupplier awaitsRealTimeout, LeaseTime leaseTime) {
         this.isBusy = isBusy;
+        this.awaitsRealTimeout = awaitsRealTimeout;
         this.leaseTime = leaseTime;
     }
 
@@ -38,9 +41,11 @@ final class SimulatedTime {
 
     void tick() {
         TimeLimit wait = new TimeLimit(areServersStalled ? STALLED_MAX : BUSY_MAX);
+        TimeLimit realTick = new TimeLimit(TICK);
         do {
             LockSupport.parkNanos(POLL_NANOS);
-        } while (isBusy.getAsBoolean() && !wait.isExpired());
+        } while ((isBusy.getAsBoolean() && !wait.isExpired())
+                || (awaitsRealTimeout.getAsBoolean() && !realTick.isExpired()));
         clock.advance(TICK);
         if (millis() % LeaseTime.STEP_MILLIS == 0) {
             leaseTime.step();

@@ -51,7 +51,7 @@ final class World implements AutoCloseable {
 
     World(long seed, Network.Route route, Clusters clusters) throws IOException {
         prefix = "seed" + seed + "/";
-        time = new SimulatedTime(this::isBusy, clusters.leaseTime);
+        time = new SimulatedTime(this::isBusy, this::hasHungProbe, clusters.leaseTime);
         network = new Network(route, clusters, time, new Random(seed));
     }
 
@@ -60,6 +60,10 @@ final class World implements AutoCloseable {
                         .mapToInt(ClientInternals::requestsInFlight)
                         .sum()
                 > network.withheld();
+    }
+
+    private boolean hasHungProbe() {
+        return network.hasHungProbe();
     }
 
     Future<?> start(Task task) {
