@@ -4338,6 +4338,7 @@ components:
         pauseMillis: {description: "The mean process pause that a recent request met.", type: integer, format: int64, minimum: 0}
         sustainedDelayMillis: {description: "The delay by flushes or pauses that this server has had throughout the last few seconds.", type: integer, format: int64, minimum: 0}
         stalledMillis: {description: "For how long the Raft thread has been blocked, or 0 if this server is not stuck.", type: integer, format: int64, minimum: 0}
+        leaseHoldMillis: {description: "For how long this leader has been holding back lease expiry, because it lags or clients are reconnecting, or 0.", type: integer, format: int64, minimum: 0}
         leaderContactMillis: {description: "The time since the last message from a leader, or 0 on the leader.", type: integer, format: int64, minimum: 0}
         transferTerm: {description: "The last term in which leadership was transferred to this process, or 0.", type: integer, format: int64, minimum: 0}
         leaderPriority: {description: "The value of `--leader-priority`, or 0 for some time after this server has lost leadership.", type: integer, format: int64, minimum: 0}

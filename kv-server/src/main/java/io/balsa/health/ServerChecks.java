@@ -23,6 +23,9 @@ final class ServerChecks {
     /** How long before its expiry a certificate is reported. The server's log uses the same threshold. */
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(7);
 
+    /** A hold of the lease clock up to this long follows every restart, and is no problem. */
+    private static final long LEASE_HOLD_MILLIS_MAX = 5_000;
+
     private ServerChecks() {}
 
     static List<Finding> of(JsonObject status, Instant now) {
@@ -46,6 +49,15 @@ final class ServerChecks {
         if (status.has("certificateExpiresAt")) {
             certificate(id, Instant.parse(status.text("certificateExpiresAt")), now)
                     .ifPresent(findings::add);
+        }
+        long holdMillis = status.number("leaseHoldMillis", 0);
+        if (holdMillis > LEASE_HOLD_MILLIS_MAX) {
+            findings.add(new Finding(
+                    "lease-clock-held",
+                    id,
+                    "no lease has expired for " + holdMillis / 1_000
+                            + " s, because the leader cannot keep up with its clients",
+                    "It ends by itself once a fleet has reconnected. If it recurs, give the servers more CPU."));
         }
         connections(id, status.number("connections", 0), status.number("connectionsMax", Long.MAX_VALUE))
                 .ifPresent(findings::add);

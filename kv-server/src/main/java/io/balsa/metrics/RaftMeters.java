@@ -80,6 +80,12 @@ public final class RaftMeters {
                 "seconds",
                 vitals,
                 now -> now.stalledMillis() / 1e3);
+        meters.total(
+                "balsa.leases.clock.held",
+                "Time that did not count toward lease expiry, because this leader lagged or clients were reconnecting",
+                "seconds",
+                vitals,
+                Vitals::leaseHoldSecondsTotal);
         for (boolean isPause : new boolean[] {false, true}) {
             meters.gauge(
                     "balsa.raft.sustained.delay",

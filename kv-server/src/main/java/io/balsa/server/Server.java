@@ -186,6 +186,7 @@ public final class Server implements AutoCloseable {
         return new VitalsMonitor(
                 raftThread,
                 raftThread.stallGuard(),
+                raftThread.leaseHold(),
                 leadership.speed(),
                 new PeerReports(peers.transport()),
                 config.leaderPriority(),
@@ -393,6 +394,7 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         listeners.close();
         await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
+        raftThread.leaseHold().watch(eventLoops());
         raftThread.setLeaseClockPaused(false);
         vitals.start(
                 vertx,

@@ -8,6 +8,7 @@ import java.util.List;
 /** Planted bugs that expire keys too early, too late, or only on some servers. */
 final class TtlBugs {
     private static final String TIME = "node/write/LeaseClock.java";
+    private static final String HOLD = "node/write/LeaseHold.java";
     private static final String TABLE = "kv/machine/LeaseTable.java";
 
     private TtlBugs() {}
@@ -24,6 +25,11 @@ final class TtlBugs {
                                 "63",
                                 "node.loop.LeaseClockTest.leaderStallDoesNotExpireLeases")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
+                tested(
+                                "clients can hold the lease clock forever",
+                                "151",
+                                "node.loop.LeaseClockTest.lastingLagDelaysExpiryByAtMostAMinute")
+                        .by(HOLD, "budgetNanos -= elapsedNanos;", ""),
                 tested(
                                 "a new leader commits lease time from its earlier term",
                                 "57",

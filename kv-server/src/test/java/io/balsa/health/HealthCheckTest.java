@@ -180,6 +180,14 @@ class HealthCheckTest {
     }
 
     @Test
+    void leaseClockThatIsHeldForLongerThanAfterARestartCausesAWarning() {
+        status("n1").put("leaseHoldMillis", "5000");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        status("n1").put("leaseHoldMillis", "6000");
+        assertThat(check()).isEqualTo("healthy 2 [lease-clock-held n1]");
+    }
+
+    @Test
     void clusterHealthIsDegradedWhenAServerIsOutOfStorageSpace() {
         status("n3").put("writable", "false");
         assertThat(check()).isEqualTo("degraded 2 [out-of-room n3]");

@@ -111,13 +111,14 @@ final class Recovery {
 
     /**
      * Waits for the abandoned leases to expire. In a lock's queue they expire one after another, so each may need a
-     * full TTL.
+     * full TTL. After an outage, the leader first gives their clients five seconds to reconnect.
      */
     private void awaitLeaseExpiry() {
         long slowestMicros = LeaseHolder.TTL_MILLIS_MAX * 1_000 * (100 + simulation.faults.clockDriftPercent) / 100;
         await(
                 LockContender.WAIT_MILLIS_MAX * 1_000
                         + simulation.committed.leases() * slowestMicros
+                        + 5 * Simulation.SECOND * (100 + simulation.faults.clockDriftPercent) / 100
                         + 2 * Simulation.SECOND,
                 () -> simulation.committed.leases() == 0);
         require(simulation.committed.leases() == 0, "LeasesExpire", "an abandoned lease did not expire");

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +144,10 @@ public final class LocalNode implements AutoCloseable {
         Field field = Server.class.getDeclaredField("raftThread");
         field.setAccessible(true);
         return (RaftThread) field.get(Objects.requireNonNull(server, "not started"));
+    }
+
+    public List<Executor> eventLoops() {
+        return Objects.requireNonNull(server, "not started").eventLoops();
     }
 
     /** Returns a builder for a client of this server, with timeouts that outlast a busy machine. */

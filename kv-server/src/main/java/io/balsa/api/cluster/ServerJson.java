@@ -90,6 +90,7 @@ public final class ServerJson {
         json.field("pauseMillis", vitals.speed().pauseMillis());
         json.field("sustainedDelayMillis", vitals.speed().sustainedMillis());
         json.field("stalledMillis", vitals.stalledMillis());
+        json.field("leaseHoldMillis", vitals.leaseHoldMillis());
         json.field("leaderContactMillis", vitals.leaderContactMillis());
         json.field("leaderPriority", vitals.offeredPriority());
         json.beginArray("reachable");

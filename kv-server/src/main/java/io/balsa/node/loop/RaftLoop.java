@@ -142,7 +142,7 @@ public final class RaftLoop {
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
         HistoryStamper stamper = new HistoryStamper(raft, stateMachine, clocks.wallMillis());
-        this.leaseClock = new LeaseClock(raft, stateMachine, stamper);
+        this.leaseClock = new LeaseClock(raft, stateMachine, stamper, nanoClock.getAsLong());
         this.trimmer = new HistoryTrimmer(raft, stateMachine);
         this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
         this.proposals = new Proposals(raft, versions, leaseClock, stamper, stateMachine);

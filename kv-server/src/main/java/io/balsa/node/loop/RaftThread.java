@@ -15,6 +15,7 @@ import io.balsa.node.StallGuard;
 import io.balsa.node.Timeouts;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
+import io.balsa.node.write.LeaseHold;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
@@ -104,6 +105,10 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     /** Stops or resumes counting time toward lease expiry. */
     public void setLeaseClockPaused(boolean paused) {
         loop.leaseClock.setPaused(paused);
+    }
+
+    public LeaseHold leaseHold() {
+        return loop.leaseClock.hold();
     }
 
     private void scheduleTick() {

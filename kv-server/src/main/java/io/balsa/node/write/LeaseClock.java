@@ -9,7 +9,8 @@ import io.balsa.raft.Raft;
 /**
  * Measures elapsed time for lease expiry while this server is the leader, and replicates it through the log. Each
  * leader measures intervals on its own monotonic clock, and the state machine adds them up. Time without a leader is
- * not counted, so no lease expires while its client is unable to renew it. Used only by the Raft thread.
+ * not counted, nor is that of a {@link LeaseHold}, so no lease expires while its client is unable to renew it. Used only
+ * by the Raft thread.
  */
 public final class LeaseClock {
     /**
@@ -32,6 +33,7 @@ public final class LeaseClock {
     private final Raft raft;
     private final KvStateMachine stateMachine;
     private final HistoryStamper stamper;
+    private final LeaseHold hold;
     private volatile boolean isPaused;
     private boolean wasLeader;
     private long lastTurnNanos;
@@ -43,10 +45,15 @@ public final class LeaseClock {
      */
     private long lastProposedIndex;
 
-    public LeaseClock(Raft raft, KvStateMachine stateMachine, HistoryStamper stamper) {
+    public LeaseClock(Raft raft, KvStateMachine stateMachine, HistoryStamper stamper, long nowNanos) {
         this.stamper = stamper;
         this.raft = raft;
         this.stateMachine = stateMachine;
+        this.hold = new LeaseHold(nowNanos, raft.lastLog().index() == 0);
+    }
+
+    public LeaseHold hold() {
+        return hold;
     }
 
     /** Stops or resumes counting time, which must not count while clients cannot connect. Thread-safe. */
@@ -59,7 +66,11 @@ public final class LeaseClock {
      * iteration's first proposal.
      */
     public void turn(long nowNanos) {
+        if (raft.leader() != null && !isPaused) {
+            hold.serving(nowNanos, raft.isLeader());
+        }
         if (!raft.isLeader()) {
+            hold.release();
             // Discard the elapsed time that has not been replicated yet. The next leader may count the same period, and
             // counting it twice would expire leases early.
             wasLeader = false;
@@ -67,14 +78,15 @@ public final class LeaseClock {
             lastProposedIndex = 0;
             return;
         }
-        if (wasLeader && !isPaused) {
-            unreplicatedNanos += Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX);
+        long millisToNextExpiry = stateMachine.millisToNextExpiry();
+        if (wasLeader && !isPaused && millisToNextExpiry != Long.MAX_VALUE) {
+            unreplicatedNanos += hold.discount(nowNanos, Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX));
         }
         wasLeader = true;
         lastTurnNanos = nowNanos;
-        long millisToNextExpiry = stateMachine.millisToNextExpiry();
         if (millisToNextExpiry == Long.MAX_VALUE) {
             unreplicatedNanos = 0; // There are no leases to expire.
+            hold.release();
         } else if (stateMachine.lastApplied() >= lastProposedIndex
                 && (unreplicatedNanos >= REPLICATE_NANOS_MAX
                         || unreplicatedNanos / NANOS_PER_MILLI >= millisToNextExpiry)) {

@@ -11,6 +11,7 @@ import io.balsa.journal.Handover;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.StallGuard;
+import io.balsa.node.write.LeaseHold;
 import io.balsa.raft.NodeId;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class VitalsMonitor {
 
     private final Node node;
     private final StallGuard guard;
+    private final LeaseHold leaseHold;
     private final SpeedMeter meter;
     private final PeerReports reports;
     private final HandoverPolicy policy;
@@ -44,9 +46,16 @@ public final class VitalsMonitor {
     private long lastEvaluationMillis = lastPollMillis;
 
     public VitalsMonitor(
-            Node node, StallGuard guard, SpeedMeter meter, PeerReports reports, int priority, ElectionJournal journal) {
+            Node node,
+            StallGuard guard,
+            LeaseHold leaseHold,
+            SpeedMeter meter,
+            PeerReports reports,
+            int priority,
+            ElectionJournal journal) {
         this.node = node;
         this.guard = guard;
+        this.leaseHold = leaseHold;
         this.meter = meter;
         this.reports = reports;
         this.policy = new HandoverPolicy(priority);
@@ -87,6 +96,8 @@ public final class VitalsMonitor {
         vitals = new Vitals(
                 speed,
                 guard.stalledMillis(),
+                leaseHold.currentMillis(),
+                leaseHold.totalSeconds(),
                 !speed.isFast() && isSlowFollower(status, speed),
                 status.isLeader() ? 0 : journal.leaderContactMillis(),
                 policy.offeredPriority(nowMillis),

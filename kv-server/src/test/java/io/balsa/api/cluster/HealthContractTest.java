@@ -37,7 +37,7 @@ class HealthContractTest {
 
     @Test
     void leaderWithAStuckRaftLoopReportsTheClusterAsUnavailable() {
-        server.vitals = new Vitals(Speed.FAST, 60_000, false, 0, 0, List.of(), false);
+        server.vitals = new Vitals(Speed.FAST, 60_000, 0, 0, false, 0, 0, List.of(), false);
         try {
             JsonNode cluster = server.get("/v1/cluster").json();
             assertThat(cluster.path("health").asText()).isEqualTo("unavailable");

@@ -15,6 +15,7 @@ import io.balsa.node.Observer;
 import io.balsa.node.Transport;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
+import io.balsa.node.write.LeaseHold;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How time passes for the leases of a server that leads alone, on a clock of the test's own. */
 final class LeaseClockTest {
@@ -97,7 +100,7 @@ final class LeaseClockTest {
         pass(1_000);
         stall(60_000);
         assertThat(isAlive(lease)).isTrue();
-        pass(3_000);
+        pass(8_000);
         assertThat(write(new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
     }
 
@@ -105,7 +108,7 @@ final class LeaseClockTest {
     void timeWhilePausedIsNotCounted() {
         long lease = grant(1_000);
         loop.leaseClock.setPaused(true);
-        pass(5_000);
+        pass(1_500);
         loop.leaseClock.setPaused(false);
         pass(900);
         assertThat(isAlive(lease)).isTrue();
@@ -113,13 +116,117 @@ final class LeaseClockTest {
         assertThat(isAlive(lease)).isFalse();
     }
 
+    @Test
+    void leasesDoNotExpireWhileAnEventLoopLags() {
+        long lease = grant(5_000);
+        List<Runnable> queued = lag();
+        pass(30_000);
+        assertThat(isAlive(lease)).isTrue();
+        assertThat(hold().currentMillis()).isBetween(29_000L, 30_000L);
+
+        catchUp(queued);
+        pass(4_000);
+        assertThat(isAlive(lease)).isTrue();
+        assertThat(hold().currentMillis()).isZero();
+        pass(2_200);
+        assertThat(isAlive(lease)).isFalse();
+        assertThat(hold().totalSeconds()).isBetween(30.0, 31.0);
+    }
+
+    @Test
+    void eventLoopsThatAreMerelyBusyDelayNoExpiry() {
+        long lease = grant(4_500);
+        List<Runnable> queued = lag();
+        for (int i = 0; i < 10; i++) {
+            pass(450);
+            queued.forEach(Runnable::run);
+            queued.clear();
+        }
+        pass(100);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 15_000, 600_000})
+    void lastingLagDelaysExpiryByAtMostAMinute(long ttl) {
+        long lease = grant(ttl);
+        lag();
+        pass(ttl + 44_000);
+        assertThat(isAlive(lease)).isTrue();
+        pass(16_100);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void onlyALongCalmPeriodAllowsAnotherLongHold() {
+        grant(3_600_000);
+        List<Runnable> queued = lag();
+        pass(50_000);
+        catchUp(queued);
+        pass(10_000);
+        long early = grant(2_000);
+        queued = lag();
+        pass(3_000);
+        assertThat(isAlive(early)).isFalse();
+
+        catchUp(queued);
+        pass(1_800_000);
+        long late = grant(2_000);
+        lag();
+        pass(45_000);
+        assertThat(isAlive(late)).isTrue();
+    }
+
+    @Test
+    void clientsGetFiveSecondsToReconnectAfterAnOutage() {
+        long lease = grant(1_000);
+        loop.leaseClock.setPaused(true);
+        pass(2_000);
+        loop.leaseClock.setPaused(false);
+        pass(5_900);
+        assertThat(isAlive(lease)).isTrue();
+        pass(200);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void ordinaryElectionHoldsNothing() {
+        long lease = grant(1_000);
+        depose();
+        while (!loop.status().isLeader()) {
+            pass(TURN_MILLIS);
+        }
+        pass(1_200);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    private LeaseHold hold() {
+        return loop.leaseClock.hold();
+    }
+
+    /** Blocks one of two event loops, and returns its queue. */
+    private List<Runnable> lag() {
+        List<Runnable> queued = new ArrayList<>();
+        hold().watch(List.of(Runnable::run, queued::add));
+        return queued;
+    }
+
+    private void catchUp(List<Runnable> queued) {
+        hold().watch(List.of(Runnable::run));
+        queued.forEach(Runnable::run);
+    }
+
+    private void depose() {
+        Message heartbeat = new Message.AppendEntries(loop.status().term() + 1, log.last(), List.of(), 0, 0);
+        loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, heartbeat)))));
+    }
+
     /** The leader in between may have counted the same period. */
     @Test
     void timeFromAnEarlierTermIsNotCounted() {
         long lease = grant(1_000);
         pass(900);
-        Message heartbeat = new Message.AppendEntries(loop.status().term() + 1, log.last(), List.of(), 0, 0);
-        loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, heartbeat)))));
+        depose();
         while (!loop.status().isLeader()) {
             loop.turn(List.of(RaftLoop::tick));
         }

@@ -46,6 +46,7 @@ public final class Json {
             "pauseMillis",
             "sustainedDelayMillis",
             "stalledMillis",
+            "leaseHoldMillis",
             "leaderContactMillis",
             "fileBytes",
             "liveBytes",
