@@ -13,7 +13,7 @@ final class BalsaWatch {
     private static final long STABLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Router router;
-    private final String request;
+    private final String selector;
     private final Consumer<String> onLines;
     private final Consumer<Boolean> onOpen;
     private final RetryPacer.Job job;
@@ -31,11 +31,7 @@ final class BalsaWatch {
         this.onLines = onLines;
         this.onOpen = onOpen;
         this.job = router.pacer.new Job();
-        this.request = router.pools.request(
-                "GET /v1/watch?" + selector + "&initial",
-                "",
-                "Accept: application/x-ndjson\r\n",
-                "Watch-Heartbeat: true\r\n");
+        this.selector = selector;
     }
 
     void connect() {
@@ -51,6 +47,11 @@ final class BalsaWatch {
         partialLine = "";
         HttpConnection connection = router.pools.connect(server);
         cancelTimeout = router.arm(HEARTBEAT_TIMEOUT, connection::close);
+        String request = router.pools.request(
+                "GET /v1/watch?" + selector + "&initial",
+                "",
+                "Accept: application/x-ndjson\r\n",
+                "Watch-Heartbeat: true\r\n");
         connection.send(request, true, reply -> received(server, connection, reply));
     }
 

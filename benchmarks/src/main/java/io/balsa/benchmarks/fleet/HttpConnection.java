@@ -29,9 +29,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      *
      * @param status 0 if the connection has failed
      * @param leaderUrl the leader's URL if a follower has forwarded the request, otherwise empty
+     * @param cluster the UUID of the server's cluster, or empty
      */
-    record Reply(int status, String leaderUrl, String body, boolean isLast) {
-        static final Reply FAILED = new Reply(0, "", "", true);
+    record Reply(int status, String leaderUrl, String cluster, String body, boolean isLast) {
+        static final Reply FAILED = new Reply(0, "", "", "", true);
     }
 
     private final ChannelFuture connected;
@@ -40,6 +41,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private boolean streams;
     private int status;
     private String leaderUrl = "";
+    private String cluster = "";
     private String body = "";
     private boolean closes;
 
@@ -85,17 +87,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (part instanceof HttpResponse head) {
             status = head.status().code();
             leaderUrl = head.headers().get("Raft-Leader-Url", "");
+            cluster = head.headers().get("Raft-Cluster", "");
             closes = head.headers().contains("Connection", "close", true);
             body = "";
         }
         if (part instanceof HttpContent content) {
             body += content.content().toString(StandardCharsets.ISO_8859_1);
             if (part instanceof LastHttpContent) {
-                finish(new Reply(status, leaderUrl, body, true));
+                finish(new Reply(status, leaderUrl, cluster, body, true));
             } else if (streams && status == 200 && listener != null) {
                 String chunk = body;
                 body = "";
-                listener.accept(new Reply(status, leaderUrl, chunk, false));
+                listener.accept(new Reply(status, leaderUrl, cluster, chunk, false));
             }
         }
     }

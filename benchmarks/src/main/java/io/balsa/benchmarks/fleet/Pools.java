@@ -31,6 +31,8 @@ final class Pools {
     /** Oldest first. */
     private final List<Idle> idle = new ArrayList<>();
 
+    private String cluster = "";
+
     Pools(int instance, EventLoop loop, List<InetSocketAddress> servers, Security security) {
         this.security = security;
         this.loop = loop;
@@ -40,8 +42,10 @@ final class Pools {
                 0);
     }
 
+    /** Returns a request with the headers by which a full server recognizes the Java client, and sends it elsewhere. */
     String request(String line, String body, String... headers) {
-        return line + " HTTP/1.1\r\nHost: balsa\r\nRaft-Forward: true\r\n" + String.join("", headers)
+        return line + " HTTP/1.1\r\nhost: balsa\r\nRaft-Forward: true\r\n" + String.join("", headers)
+                + (cluster.isEmpty() ? "" : "Raft-Cluster: " + cluster + "\r\n")
                 + (security.token().isEmpty() ? "" : "Authorization: Bearer " + security.token() + "\r\n")
                 + (line.startsWith("GET") ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
     }
@@ -53,6 +57,7 @@ final class Pools {
     /** Sends a request on a connection from {@link #take}, and then returns that to its pool. */
     void send(Lane lane, int server, HttpConnection connection, String request, Consumer<Reply> then) {
         connection.send(request, false, reply -> {
+            cluster = reply.status() / 100 == 2 ? reply.cluster() : cluster;
             if (lane != Lane.LOCK_WAIT && connection.isOpen()) {
                 idle.add(new Idle(connection, lane, server, System.nanoTime()));
             } else {
