@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.fleet;
 
 import io.balsa.benchmarks.cluster.BalsaOptions;
+import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
@@ -38,7 +39,7 @@ public final class FleetLoad implements Callable<Integer> {
             names = "--systems",
             split = ",",
             defaultValue = "BALSA,ETCD",
-            description = "Light clients of BALSA or ETCD, or real JAVA clients of Balsa.")
+            description = "Light clients of BALSA, its OTHER build or ETCD, or real JAVA clients of Balsa.")
     private List<InstanceKind> systems = List.of();
 
     @Option(names = "--instances", split = ",", defaultValue = "1000", description = "Fleet sizes.")
@@ -76,6 +77,12 @@ public final class FleetLoad implements Callable<Integer> {
     @Mixin
     private BalsaOptions balsa = new BalsaOptions();
 
+    @Option(names = "--other-balsa-jar", description = "Server jar of the system OTHER.")
+    private Path otherJar = Path.of("other.jar");
+
+    @Option(names = "--other-balsa-java-opts", split = " ", description = "JVM flags for its servers.")
+    private List<String> otherJavaOptions = new ArrayList<>();
+
     @Option(names = "--work-dir", defaultValue = "benchmarks/target/fleet", description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/fleet");
 
@@ -102,7 +109,7 @@ public final class FleetLoad implements Callable<Integer> {
         boolean hasPassed = true;
         for (int size : sizes) {
             for (InstanceKind kind : systems) {
-                ServerKind servers = kind == InstanceKind.ETCD ? new EtcdServers(0) : balsa.servers(balsaArguments);
+                ServerKind servers = servers(kind);
                 String column =
                         String.format(Locale.ROOT, "%s, %,d", kind.name().toLowerCase(Locale.ROOT), size);
                 if (servers.missing() != null) {
@@ -111,10 +118,10 @@ public final class FleetLoad implements Callable<Integer> {
                 }
                 columns.add(column);
                 try {
-                    hasPassed &= measure(kind, size, servers, column) || kind == InstanceKind.ETCD;
+                    hasPassed &= measure(kind, size, servers, column) || !kind.mustPass();
                 } catch (IOException failure) {
                     System.err.println("FAILED: " + column + ": " + failure);
-                    hasPassed = false;
+                    hasPassed &= !kind.mustPass();
                 }
             }
         }
@@ -122,6 +129,14 @@ public final class FleetLoad implements Callable<Integer> {
         rows.forEach((name, values) -> table.row(cells(name, column -> values.getOrDefault(column, "–"))));
         System.out.print(table);
         return hasPassed && !columns.isEmpty() ? 0 : 1;
+    }
+
+    private ServerKind servers(InstanceKind kind) {
+        return switch (kind) {
+            case BALSA, JAVA -> balsa.servers(balsaArguments);
+            case OTHER -> new BalsaServers("balsa-other", otherJar, "java", otherJavaOptions, balsaArguments);
+            case ETCD -> new EtcdServers(0);
+        };
     }
 
     private boolean measure(InstanceKind kind, int size, ServerKind servers, String column)

@@ -8,14 +8,21 @@ import java.util.List;
 enum InstanceKind {
     /** A light imitation of Balsa's Java client. */
     BALSA,
+    /** The same, with the servers of another build. */
+    OTHER,
     /** Balsa's Java client itself, for at most a few hundred instances. */
     JAVA,
     /** A light imitation of etcd's Go client with its {@code concurrency} package. */
     ETCD;
 
+    /** Returns whether a loss fails the run. The other kinds are only for comparison. */
+    boolean mustPass() {
+        return this == BALSA || this == JAVA;
+    }
+
     Instance create(int number, int elections, EventLoop loop, List<InetSocketAddress> servers, Security security) {
         return switch (this) {
-            case BALSA ->
+            case BALSA, OTHER ->
                 new BalsaInstance(
                         number, elections, new Router(loop, servers, new Pools(number, loop, servers, security)));
             case JAVA -> new JavaInstance(number, elections, servers);
