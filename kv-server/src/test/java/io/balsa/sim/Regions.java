@@ -23,7 +23,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Measures client latency and failover time for five servers in three regions. {@code kv-server/simulate --regions}
- * prints the tables for docs/operating/requirements.md.
+ * prints the results.
  */
 final class Regions {
     /** The region of each server, as an index into {@link #NAMES}. */

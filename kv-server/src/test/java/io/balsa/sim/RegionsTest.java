@@ -7,7 +7,7 @@ import io.balsa.node.Timeouts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What docs/operating/requirements.md says of distance follows from the round trips, and from nothing else. */
+/** Checks that the latencies between regions follow from the round trips, as docs/operating/requirements.md states. */
 @Tag("extended")
 final class RegionsTest {
     private static final int FRANKFURT = 0;
