@@ -57,7 +57,7 @@ final class ServerChecks {
                     id,
                     "no lease has expired for " + holdMillis / 1_000
                             + " s, because the leader cannot keep up with its clients",
-                    "It ends by itself once a fleet has reconnected. If it recurs, give the servers more CPU."));
+                    "This ends when the clients have reconnected. If it recurs, give the servers more CPU."));
         }
         connections(id, status.number("connections", 0), status.number("connectionsMax", Long.MAX_VALUE))
                 .ifPresent(findings::add);
