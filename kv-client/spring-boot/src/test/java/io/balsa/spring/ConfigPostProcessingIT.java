@@ -436,6 +436,28 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aChangeArrivesOnceAPostProcessorWorksAgain() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isDown = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> {
+            add(environment, "own", Map.of("url", "jdbc:" + environment.getProperty("host")));
+            Assert.state(!isDown.get(), "its server is unreachable");
+        };
+        try (Instance instance = files.start()) {
+            isDown.set(true);
+            long revision = files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
+            assertThat(details(instance)).contains("balsa.config.run-once");
+            assertThat(instance.resolve("${host} ${url}")).isEqualTo("db1 jdbc:db1");
+
+            isDown.set(false);
+            assertThat(files.nextEvent().revision()).isEqualTo(revision);
+            assertThat(instance.resolve("${host} ${url}")).isEqualTo("db2 jdbc:db2");
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @Test
     void aCopyOutsideAPostProcessorBlocksOnlyTheValuesThatItHasConverted() throws Exception {
         String password = "\npassword: " + Encryption.OWN_COPY.encrypt("first");
         files.push("application.yml", "host: db1" + password);

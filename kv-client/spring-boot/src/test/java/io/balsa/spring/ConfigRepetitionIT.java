@@ -246,7 +246,7 @@ class ConfigRepetitionIT {
 
     @Test
     @Tag("slow")
-    void aReconnectionRunsNothingEvenAfterAFailure() throws Exception {
+    void aReconnectionRunsNothing() throws Exception {
         files.push("application.yml", "host: db1");
         Encryption.OWN_WRAPPER.enable();
         derive(environment -> environment.getRequiredProperty("host"));
@@ -254,17 +254,6 @@ class ConfigRepetitionIT {
             restartServer(instance);
             push("host: db1\nport: 1");
             assertThat(runs).hasValue(1);
-
-            files.push("application.yml", "user: orders");
-            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
-            assertThat(details(instance)).contains("balsa.config.run-once");
-            restartServer(instance);
-            assertThat(instance.resolve("${host} ${derived}")).isEqualTo("db1 db1");
-
-            push("host: db2");
-            assertThat(instance.resolve("${derived}")).isEqualTo("db2");
-            assertThat(runs).hasValue(3);
-            assertThat(details(instance)).doesNotContain("problems");
         }
     }
 
@@ -292,8 +281,10 @@ class ConfigRepetitionIT {
             assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db1 1");
             assertThat(runs).hasValue(2);
 
+            restartServer(instance);
             push("db: {host: db2, port: 2}");
             assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db2 2");
+            assertThat(runs).hasValue(3);
         }
     }
 

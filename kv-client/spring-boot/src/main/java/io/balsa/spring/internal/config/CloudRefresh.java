@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +80,7 @@ final class CloudRefresh {
         try {
             decryption.ifUnique(initializer -> initializer.initialize(holder));
         } catch (RuntimeException failure) {
-            throw new UnusableConfigException("the change fails with " + new RedactedException(failure).getMessage());
+            throw new InPostProcessor("the change fails with " + new RedactedException(failure).getMessage());
         }
         return result;
     }

@@ -177,8 +177,8 @@ public final class ConfigImport implements AutoCloseable {
      * @param target its part in each update
      */
     public void start(ConfigurableApplicationContext context, ConfigUpdates.Target target) {
-        updates = new ConfigUpdates(watch, files, new Replay(context, sources, processors), target);
-        updates.start(thread);
+        updates = new ConfigUpdates(watch, files, new Replay(context, sources, processors), target, thread);
+        updates.start();
     }
 
     /** {@return the health details, which contain no values} */

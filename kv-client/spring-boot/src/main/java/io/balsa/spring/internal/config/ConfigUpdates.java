@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.config;
 
 import io.balsa.client.KeyValue;
+import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.DateTimeException;
 import java.util.LinkedHashMap;
@@ -8,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +28,8 @@ public final class ConfigUpdates {
     private static final Log LOG = LogFactory.getLog(ConfigUpdates.class);
     /** Bounded, because a listener may be waiting for the shutdown, as in {@code System.exit}. */
     private static final long STOP_SECONDS = 10;
+
+    private static final long RETRY_SECONDS_MAX = 60;
 
     /** The application's part in an update. */
     public interface Target {
@@ -50,6 +54,7 @@ public final class ConfigUpdates {
     private final Replay replay;
     private final ImportedSources sources;
     private final Target target;
+    private final ScheduledExecutorService thread;
     private final CreationGate gate = new CreationGate();
     private final @Nullable CloudRefresh cloud;
     /** Keeps the changes apart from Spring Cloud's refresh. */
@@ -60,22 +65,24 @@ public final class ConfigUpdates {
     private volatile boolean isStopped;
     private volatile @Nullable String rejection;
     private volatile @Nullable String refreshFailure;
-    /** The files of the last attempt, unless it has succeeded. */
+    /** The files of the last attempt, unless it has succeeded or will be retried. */
     private @Nullable Map<String, KeyValue> rejected;
 
+    private @Nullable Future<?> retry;
     private Set<String> logged = Set.of();
 
-    ConfigUpdates(FileWatch watch, ImportedFiles files, Replay replay, Target target) {
+    ConfigUpdates(FileWatch watch, ImportedFiles files, Replay replay, Target target, ScheduledExecutorService thread) {
         this.watch = watch;
         this.files = files;
         this.replay = replay;
         this.target = target;
+        this.thread = thread;
         sources = replay.sources();
         cloud = Libraries.HAS_CLOUD ? new CloudRefresh(replay.context(), gate) : null;
         lock = cloud == null ? replay.context().getEnvironment() : cloud.lock();
     }
 
-    void start(Executor thread) {
+    void start() {
         if (cloud != null) {
             Runnable decryptAgain = () -> replay.install(replay.plan(sources.version()), gate);
             cloud.afterBootstrapRefresh(updating::isHeldByCurrentThread, () -> attempt(decryptAgain));
@@ -90,16 +97,24 @@ public final class ConfigUpdates {
 
     private void update() {
         isQueued.set(false);
+        attempt(this::logWarnings);
+        watch.takeChanged().ifPresent(snapshot -> update(snapshot, 0));
+    }
+
+    /** @param waited the seconds since the previous attempt with this snapshot, or 0 */
+    private void update(FileWatch.Snapshot snapshot, long waited) {
+        if (retry != null) {
+            retry.cancel(false);
+        }
         updating.lock();
         try {
-            attempt(this::logWarnings);
-            watch.takeChanged().ifPresent(snapshot -> attempt(() -> apply(snapshot)));
+            attempt(() -> apply(snapshot, waited));
         } finally {
             updating.unlock();
         }
     }
 
-    private void apply(FileWatch.Snapshot snapshot) {
+    private void apply(FileWatch.Snapshot snapshot, long waited) {
         try {
             Version version = files.parse(snapshot, sources.version());
             // A reconnection must not repeat a rejected change.
@@ -108,8 +123,15 @@ public final class ConfigUpdates {
                 apply(version);
             }
         } catch (UnusableConfigException unusable) {
-            LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
+            if (waited == 0) {
+                LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
+            }
             rejection = unusable.getMessage();
+            if (unusable instanceof InPostProcessor) {
+                rejected = null;
+                long pause = Math.min(2 * waited + 1, RETRY_SECONDS_MAX);
+                retry = thread.schedule(() -> update(snapshot, pause), pause, TimeUnit.SECONDS);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -136,7 +137,7 @@ public final class PostProcessors {
         if (run.failure == null) {
             return run;
         }
-        var explained = new UnusableConfigException("the change fails in " + old.processor.name.get() + ": "
+        var explained = new InPostProcessor("the change fails in " + old.processor.name.get() + ": "
                 + new RedactedException(run.failure).getMessage() + ". If it cannot run twice, add it to " + RUN_ONCE);
         if (!old.isDue) {
             run.failure.addSuppressed(explained);

@@ -1,7 +1,7 @@
 package io.balsa.spring.internal.config;
 
 /** Explains why the stored files cannot be used. It has no cause, because a parser's messages quote values. */
-final class UnusableConfigException extends IllegalStateException {
+sealed class UnusableConfigException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
     UnusableConfigException(String key, String problem) {
@@ -10,5 +10,14 @@ final class UnusableConfigException extends IllegalStateException {
 
     UnusableConfigException(String problem) {
         super(problem);
+    }
+
+    /** A post-processor's failure, which may pass: it can depend on another service. */
+    static final class InPostProcessor extends UnusableConfigException {
+        private static final long serialVersionUID = 1;
+
+        InPostProcessor(String problem) {
+            super(problem);
+        }
     }
 }
