@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -213,6 +214,24 @@ class ConfigRepetitionIT {
                     assertThat(instance.resolve("${host}")).isEqualTo("db1");
                     assertThat(runs.getAndSet(0)).isEqualTo(1);
                 }
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theTimeThatAPostProcessorTakesDoesNotCountAgainstTheDeadline() {
+        Duration deadline = Duration.ofSeconds(15);
+        try (TestCluster other = TestCluster.start(1)) {
+            other.client().put(files.key("application.yml"), "host: db1");
+            other.kill("n1");
+            OwnPostProcessor.later = environment -> {
+                long end = System.nanoTime() + deadline.toNanos();
+                eventually(() -> System.nanoTime() - end > 0);
+                other.restart("n1");
+            };
+            try (Instance instance = files.start("balsa.endpoints=" + other.url("n1"), "balsa.deadline=" + deadline)) {
+                assertThat(instance.resolve("${host}")).isEqualTo("db1");
             }
         }
     }

@@ -30,7 +30,9 @@ public final class ConfigImport implements AutoCloseable {
     final ImportedSources sources = new ImportedSources();
     private final ScheduledThreadPoolExecutor thread;
     private final Duration deadline;
-    private final long startNanos = System.nanoTime();
+    /** The time that the startup has spent waiting for the cluster, as opposed to running post-processors. */
+    private long waitedNanos;
+
     private volatile PostProcessors processors;
     private volatile FileWatch watch;
     private volatile @Nullable ConfigUpdates updates;
@@ -88,7 +90,9 @@ public final class ConfigImport implements AutoCloseable {
      * @throws IllegalStateException if a file is invalid, a push is incomplete, or a mandatory import cannot be read
      */
     public @Nullable Version load(boolean isFinal) {
-        boolean hasResponse = watch.await(deadline.minusNanos(System.nanoTime() - startNanos), isFinal);
+        long startNanos = System.nanoTime();
+        boolean hasResponse = watch.await(deadline.minusNanos(waitedNanos), isFinal);
+        waitedNanos += System.nanoTime() - startNanos;
         String outage = watch.outage;
         FileWatch.Snapshot snapshot = watch.takeChanged().orElse(null);
         String incomplete = watch.incomplete;
