@@ -104,7 +104,7 @@ final class ConfigImportListener implements SmartApplicationListener {
             if (current.lifecycle != null
                     || current.lacksFiles
                     || environment.getPropertySources().contains(BOOTSTRAP_FILES)) {
-                current.processors.run(processor, current.lacksFiles);
+                current.processors.run(processor, current.lifecycle != null, current.lacksFiles);
             } else {
                 processor.first().accept(environment);
             }
@@ -142,11 +142,12 @@ final class ConfigImportListener implements SmartApplicationListener {
 
         /** Loads the files, unless that has succeeded or failed with the same settings. The last failure is repeated. */
         void update(boolean isFinal) {
-            if (ConfigImport.requested(environment).isEmpty()) {
+            if (ConfigImport.requested(environment).isEmpty() || (processors.hasPostponed() && !isFinal)) {
                 return;
             }
             Version seen = loaded;
-            if (!settings().equals(settings)) {
+            // A postponed run needs the files as they were before its successors have wrapped them.
+            if (processors.hasPostponed() || !settings().equals(settings)) {
                 discard();
             } else if (!lacksFiles || (imported == null && !isFinal)) {
                 return;

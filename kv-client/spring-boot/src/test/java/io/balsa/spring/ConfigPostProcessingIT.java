@@ -231,6 +231,19 @@ class ConfigPostProcessingIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
+    void aDecryptorListedAsRunOnceSeesTheFilesOfALaterProfile(Encryption encryption) {
+        files.push("application.yml", "password: " + encryption.encrypt("first"));
+        files.push("application-added.yml", "token: " + encryption.encrypt("second"));
+        encryption.enable();
+        OwnPostProcessor.later = environment -> environment.addActiveProfile("added");
+        String own = OwnPostProcessor.class.getName();
+        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
+            assertThat(instance.resolve("${password} ${token}")).isEqualTo("first second");
+        }
+    }
+
     private static Map<String, Object> defaults(ConfigurableEnvironment environment) {
         return ((MapPropertySource)
                         Objects.requireNonNull(environment.getPropertySources().get("defaultProperties")))

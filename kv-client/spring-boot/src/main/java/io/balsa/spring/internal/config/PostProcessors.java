@@ -53,16 +53,22 @@ public final class PostProcessors {
      * Performs and records a post-processor's regular run.
      *
      * @param processor the next post-processor
+     * @param hasFiles whether the files are loaded, although a later post-processor may still select others
      * @param lacksFiles whether the files could not be loaded yet, so that {@link #catchUp} will follow
      */
-    public void run(Processor processor, boolean lacksFiles) {
-        boolean isPostponed = lacksFiles && isRunOnce(processor);
+    public void run(Processor processor, boolean hasFiles, boolean lacksFiles) {
+        boolean isPostponed = (hasFiles || lacksFiles) && isRunOnce(processor);
         Run run = new Run(processor, isPostponed ? unused -> {} : processor.first, environment);
-        if (run.failure != null && !lacksFiles) {
+        if (run.failure != null && !lacksFiles && !hasPostponed()) {
             throw run.failure;
         }
         run.isDue = run.failure != null || isPostponed;
         runs.add(run);
+    }
+
+    /** {@return whether a post-processor that runs only once is waiting for the final files} */
+    public boolean hasPostponed() {
+        return runs.stream().anyMatch(run -> run.isDue && run.failure == null);
     }
 
     /**
