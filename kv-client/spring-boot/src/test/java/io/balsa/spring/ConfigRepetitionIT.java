@@ -265,6 +265,23 @@ class ConfigRepetitionIT {
 
     @Test
     @Tag("slow")
+    void profilesKeepTheirOrderIfTheFilesLoadLate() {
+        files.push("application.yml", "stage: prod");
+        files.push(Map.of("application-prod.yml", "host: db1", "application-north.yml", "host: db2"));
+        OwnPostProcessor.action = environment -> environment.addActiveProfile(environment.getProperty("stage", "prod"));
+        OwnPostProcessor.later = environment -> {
+            environment.addActiveProfile("north");
+            environment
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        };
+        try (Instance instance = files.start("balsa.endpoints=invalid://")) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db2");
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aReconnectionRunsNothing() throws Exception {
         files.push("application.yml", "host: db1");
         Encryption.OWN_WRAPPER.enable();

@@ -100,13 +100,19 @@ public final class PostProcessors {
         List<String> order = List.copyOf(Sources.byName(all).keySet());
         Deque<Runnable> restorations = new ArrayDeque<>();
         new ArrayDeque<>(runs).descendingIterator().forEachRemaining(run -> restorations.push(run.undo(all, order)));
+        // A profile that was chosen without any file is a guess. Any other stays, since its file may be the change.
+        if (previous.equals(Version.NONE)) {
+            List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
+            runs.forEach(run -> profiles.removeAll(run.profiles));
+            target.setActiveProfiles(profiles.toArray(String[]::new));
+        }
         Set<String> rewritten = new HashSet<>();
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, previous) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target) : null;
             // One that acts only once in a JVM does not read the change, and writes nothing.
             if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
@@ -134,11 +140,7 @@ public final class PostProcessors {
         return run.isDue || (isAffected && !isRunOnce(run.processor));
     }
 
-    private Run runAgain(Run old, ConfigurableEnvironment target, Version seen) {
-        // A profile that it has chosen without any file is a guess. Any other stays, since its file may be the change.
-        List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
-        profiles.removeAll(seen.equals(Version.NONE) ? old.profiles : List.of());
-        target.setActiveProfiles(profiles.toArray(String[]::new));
+    private Run runAgain(Run old, ConfigurableEnvironment target) {
         Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
         if (run.failure == null) {
             return run;
