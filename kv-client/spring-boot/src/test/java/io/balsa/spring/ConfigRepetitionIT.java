@@ -111,6 +111,20 @@ class ConfigRepetitionIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void aMapOfAllPropertiesFollowsNewKeys() throws Exception {
+        files.push("application.yml", "host: db1");
+        derive(environment -> Binder.get(environment)
+                .bind("", Bindable.mapOf(String.class, String.class))
+                .get()
+                .getOrDefault("secret", "none"));
+        try (Instance instance = files.start()) {
+            push("host: db1\nsecret: new");
+            assertThat(instance.resolve("${derived}")).isEqualTo("new");
+        }
+    }
+
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(strings = {"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})

@@ -4,7 +4,8 @@ import java.lang.StackWalker.StackFrame;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MutablePropertySources;
@@ -47,10 +48,18 @@ final class Reads {
     }
 
     static void listed() {
-        Predicate<StackFrame> isAdapter = frame -> frame.getClassName().startsWith(ADAPTERS);
-        if (RUNNING.get() != null && StackWalker.getInstance().walk(frames -> frames.noneMatch(isAdapter))) {
+        if (RUNNING.get() != null && StackWalker.getInstance().walk(Reads::needsAllNames)) {
             requested(ROOT);
         }
+    }
+
+    /** Returns whether the caller lists the names itself, or iterates over an adapter that has no filter by prefix. */
+    private static boolean needsAllNames(Stream<StackFrame> frames) {
+        String calls = frames.filter(frame -> frame.getClassName().startsWith(ADAPTERS))
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                .collect(Collectors.joining(" "));
+        boolean iterates = calls.endsWith(".iterator") || calls.endsWith(".stream");
+        return calls.isEmpty() || (iterates && !calls.contains(".Filtered"));
     }
 
     /**
