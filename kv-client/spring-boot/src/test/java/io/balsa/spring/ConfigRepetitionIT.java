@@ -203,6 +203,23 @@ class ConfigRepetitionIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void whatAPostProcessorAppendsToTheSourceOfAnotherDoesNotAccumulate() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("shared", new HashMap<>(Map.of("tags", "a"))));
+        OwnPostProcessor.later = environment -> map(environment, "shared")
+                .merge("tags", environment.getRequiredProperty("host"), (old, host) -> old + "," + host);
+        try (Instance instance = files.start()) {
+            for (String host : List.of("db2", "db3")) {
+                push("host: " + host);
+                assertThat(instance.resolve("${tags}")).isEqualTo("a," + host);
+            }
+        }
+    }
+
     private static Map<String, Object> map(ConfigurableEnvironment environment, String name) {
         PropertySource<?> source = environment.getPropertySources().get(name);
         return ((MapPropertySource) Objects.requireNonNull(source)).getSource();

@@ -107,6 +107,8 @@ public final class PostProcessors {
             target.setActiveProfiles(profiles.toArray(String[]::new));
         }
         Set<String> rewritten = new HashSet<>();
+        // A write into a predecessor's source cannot be taken back, so that source has to be created again.
+        runs.stream().filter(run -> isOutdated(run, changes)).forEach(run -> rewritten.addAll(run.extended));
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();

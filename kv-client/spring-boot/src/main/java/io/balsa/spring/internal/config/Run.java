@@ -27,6 +27,8 @@ final class Run {
     final Map<String, PropertySource<?>> replacements;
     /** The names of the sources and default properties that it has written, which may be a predecessor's results. */
     final Set<String> written;
+    /** The names of the sources into whose maps it has written, without the default properties. */
+    final Set<String> extended;
     /** The profiles that it has activated. */
     final List<String> profiles;
 
@@ -71,6 +73,8 @@ final class Run {
         added = new HashMap<>(replacements);
         added.keySet().removeAll(before.keySet());
         written = new HashSet<>(Version.differences(maps, copyMaps(before)));
+        extended = new HashSet<>(written);
+        extended.remove(Sources.DEFAULTS);
         List.of(defaults, replacements.keySet()).forEach(written::addAll);
     }
 
