@@ -4,10 +4,12 @@ import io.balsa.spring.internal.config.PostProcessors.Processor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -110,11 +112,14 @@ final class ConfigImportHook implements SpringApplicationRunListener {
                     earlier.add(processor);
                     continue;
                 }
+                List<Object> added = new ArrayList<>();
                 later.add(new Processor(
                         () -> names.get().get(index),
-                        environment -> run(processor, environment),
-                        environment ->
-                                run(load(new DeferredLogs(), overlay(registry)).get(index), environment)));
+                        environment -> run(processor, environment, added),
+                        environment -> {
+                            Object view = overlay(registry, imports.isStarting(environment));
+                            run(load(new DeferredLogs(), view).get(index), environment, added);
+                        }));
             }
             earlier.add(implement(postProcess, given -> {
                 imports.process((ConfigurableEnvironment) given[0], application, later);
@@ -133,21 +138,41 @@ final class ConfigImportHook implements SpringApplicationRunListener {
             return resources == null ? null : resources.getClassLoader();
         }
 
-        /** With a trial environment, it passes a substitute application, so that the real one is not affected. */
-        private void run(Object processor, ConfigurableEnvironment environment) {
-            SpringApplication given = application;
+        /**
+         * With a trial environment, it passes a substitute application, so that the real one is not affected.
+         *
+         * @param added the initializers and listeners of its previous run at startup, which those of this one replace
+         */
+        private void run(Object processor, ConfigurableEnvironment environment, List<Object> added) {
             if (!imports.isStarting(environment)) {
-                given = new SpringApplication(application.getResourceLoader());
-                given.setMainApplicationClass(application.getMainApplicationClass());
-                Optional.ofNullable(application.getWebApplicationType()).ifPresent(given::setWebApplicationType);
+                SpringApplication substitute = new SpringApplication(application.getResourceLoader());
+                substitute.setMainApplicationClass(application.getMainApplicationClass());
+                Optional.ofNullable(application.getWebApplicationType()).ifPresent(substitute::setWebApplicationType);
+                ReflectionUtils.invokeMethod(postProcess, processor, environment, substitute);
+                return;
             }
-            ReflectionUtils.invokeMethod(postProcess, processor, environment, given);
+            if (!added.isEmpty()) {
+                application.setInitializers(without(added, application.getInitializers()));
+                application.setListeners(without(added, application.getListeners()));
+            }
+            List<Object> before = callbacks();
+            ReflectionUtils.invokeMethod(postProcess, processor, environment, application);
+            added.addAll(without(before, callbacks()));
+        }
+
+        private List<Object> callbacks() {
+            return Stream.<Object>concat(application.getInitializers().stream(), application.getListeners().stream())
+                    .toList();
+        }
+
+        private static <T> List<T> without(List<Object> unwanted, Collection<T> all) {
+            return all.stream().filter(one -> !unwanted.contains(one)).toList();
         }
 
         /** Returns the class names. Spring Boot 4.0 hides each post-processor of Boot 3's kind in an adapter. */
         private List<String> names(List<?> all, Object registry) {
             List<String> names = new ArrayList<>();
-            Supplier<Iterator<?>> adapted = SingletonSupplier.of(() -> loadBoot3(overlay(registry)));
+            Supplier<Iterator<?>> adapted = SingletonSupplier.of(() -> loadBoot3(overlay(registry, false)));
             for (Object processor : all) {
                 boolean isAdapter = processor.getClass().getName().endsWith("EnvironmentPostProcessorsFactory$Adapter");
                 names.add((isAdapter ? adapted.get().next() : processor)
@@ -168,17 +193,32 @@ final class ConfigImportHook implements SpringApplicationRunListener {
                     .iterator();
         }
 
-        /** Returns a bootstrap registry that shows the application's objects, but keeps new ones to itself. */
-        private Object overlay(Object real) {
+        /**
+         * Returns a bootstrap registry that shows the application's objects, but keeps new ones to itself. At startup, it
+         * also replaces those of the first run, and becomes the real one if that run has not registered the type.
+         */
+        private Object overlay(Object real, boolean isStarting) {
             Class<?> type = create.getParameterTypes()[1];
             Object own = BeanUtils.instantiateClass(bootClass(type.getPackageName() + ".DefaultBootstrapContext"));
+            Method isRegistered = method(own.getClass(), "isRegistered");
+            AtomicBoolean isReal = new AtomicBoolean();
             return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                boolean isInherited = !method.getName().startsWith("register")
-                        && arguments != null
-                        && arguments[0] instanceof Class<?> wanted
-                        && call(method(own.getClass(), "isRegistered"), own, wanted)
-                                .equals(false);
-                return ReflectionUtils.invokeMethod(method, isInherited ? real : own, arguments);
+                boolean registers = method.getName().startsWith("register");
+                boolean isInherited = false;
+                if (arguments != null && arguments[0] instanceof Class<?> wanted) {
+                    boolean isAbsent =
+                            call(isRegistered, registers ? real : own, wanted).equals(false);
+                    isReal.compareAndSet(false, isStarting && registers && isAbsent);
+                    isInherited = !registers && isAbsent;
+                }
+                if (isStarting && !isReal.get() && method.getName().equals("register")) {
+                    try {
+                        ReflectionUtils.invokeMethod(method, real, arguments);
+                    } catch (IllegalStateException created) {
+                        // The first run's object is in use, and cannot be replaced.
+                    }
+                }
+                return ReflectionUtils.invokeMethod(method, isReal.get() || isInherited ? real : own, arguments);
             });
         }
     }

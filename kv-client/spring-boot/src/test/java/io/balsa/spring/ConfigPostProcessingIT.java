@@ -470,6 +470,24 @@ class ConfigPostProcessingIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondRunAtStartupReplacesWhatTheFirstHasAddedToTheApplication(boolean bothRegister) {
+        assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
+        files.push("application.yml", "host: db1");
+        List<String> calls = new ArrayList<>();
+        OwnPostProcessor.action = environment -> {
+            String host = environment.getProperty("host", "none");
+            OwnPostProcessor.Boot4.application().addInitializers(context -> calls.add("initializer " + host));
+            if (bothRegister || !host.equals("none")) {
+                OwnPostProcessor.Boot4.register(host, registered -> calls.add("registry " + registered));
+            }
+        };
+        OwnPostProcessor.later = environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1")));
+        files.start("balsa.endpoints=invalid://").close();
+        assertThat(calls).containsExactly("initializer db1", "registry db1");
+    }
+
     @Test
     void aCopyOutsideAPostProcessorBlocksOnlyTheValuesThatItHasConverted() throws Exception {
         String password = "\npassword: " + Encryption.OWN_COPY.encrypt("first");

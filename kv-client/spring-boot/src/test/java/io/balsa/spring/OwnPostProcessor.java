@@ -54,10 +54,26 @@ class OwnPostProcessor implements Ordered {
         /** The bootstrap registry of the running action. */
         private static volatile @Nullable ConfigurableBootstrapContext registry;
 
+        private static volatile @Nullable SpringApplication running;
+
         private final ConfigurableBootstrapContext own;
 
         Boot4(ConfigurableBootstrapContext own) {
             this.own = own;
+        }
+
+        /** Registers a text, and reports the one that the registry has when it closes. */
+        static void register(String text, Consumer<String> onClose) {
+            ConfigurableBootstrapContext current = Objects.requireNonNull(registry);
+            current.register(String.class, unused -> text);
+            current.addCloseListener(closed -> {
+                String registered = closed.getBootstrapContext().get(String.class);
+                onClose.accept(Objects.requireNonNull(registered));
+            });
+        }
+
+        static SpringApplication application() {
+            return Objects.requireNonNull(running);
         }
 
         /** Reads a property through an object that Spring Boot has registered, and one that each run registers. */
@@ -72,6 +88,7 @@ class OwnPostProcessor implements Ordered {
         @Override
         public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
             registry = own;
+            running = application;
             action.accept(environment);
         }
     }
