@@ -146,6 +146,29 @@ class ConfigPostProcessingIT {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPushChangesOnlyTheDerivedValuesThatDependOnIt(boolean areDefaults) throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            String url = "jdbc:" + environment.getRequiredProperty("host");
+            Map<String, Object> values = Map.of("id", UUID.randomUUID().toString(), "url", url);
+            if (areDefaults) {
+                defaults(environment).putAll(values);
+            } else {
+                add(environment, "own", values);
+            }
+        };
+        try (Instance instance = files.start()) {
+            String id = instance.resolve("${id}");
+            for (String host : List.of("db2", "db3")) {
+                files.push("application.yml", "host: " + host);
+                files.nextEvent();
+                assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:" + host + " " + id);
+            }
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
     void aDecryptorMayPrecedeThePostProcessorThatProvidesTheEndpoints(Encryption encryption) throws Exception {
         files.push("application.yml", "password: " + encryption.encrypt("first"));

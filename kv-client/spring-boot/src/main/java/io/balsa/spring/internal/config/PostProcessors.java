@@ -114,7 +114,7 @@ public final class PostProcessors {
             Runnable restoration = restorations.pop();
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : null;
             // One that acts only once in a JVM does not read the change, and writes nothing.
             if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
@@ -142,8 +142,26 @@ public final class PostProcessors {
         return run.isDue || (isAffected && !isRunOnce(run.processor));
     }
 
-    private Run runAgain(Run old, ConfigurableEnvironment target) {
-        Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
+    /** Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones. */
+    private Run runAgain(Run old, ConfigurableEnvironment target, Set<String> changed) {
+        MutablePropertySources all = target.getPropertySources();
+        Map<String, PropertySource<?>> input = Sources.byName(all);
+        Run run = perform(old, old.isDue ? old.processor.first : old.processor.again, target);
+        Map<String, Object> outdated = old.values();
+        outdated.keySet().retainAll(Version.differences(outdated, run.values()));
+        outdated.keySet().removeAll(changed);
+        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1) {
+            return run;
+        }
+        List<String> order = List.copyOf(input.keySet());
+        run.undo(all, order);
+        input.keySet().removeIf(name -> !name.startsWith(Slot.SCHEME));
+        input.values().forEach(unwrapped -> Sources.put(unwrapped, order, all));
+        return perform(old, old.processor.again.andThen(unused -> run.replaceRandom(outdated, all)), target);
+    }
+
+    private Run perform(Run old, Consumer<ConfigurableEnvironment> action, ConfigurableEnvironment target) {
+        Run run = new Run(old.processor, action, target);
         if (run.failure == null) {
             return run;
         }

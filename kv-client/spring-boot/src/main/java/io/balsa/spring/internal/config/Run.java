@@ -117,6 +117,22 @@ final class Run {
         }
     }
 
+    /** Puts older values in place of the results in which another run with the same input differs from this one. */
+    void replaceRandom(Map<String, Object> older, MutablePropertySources all) {
+        Map<String, Object> own = values();
+        Sources.byName(all).forEach((name, source) -> {
+            boolean isResult = added.containsKey(name) || name.equals(Sources.DEFAULTS);
+            Map<String, Object> values = Sources.values(isResult ? source : null);
+            Map<String, Object> kept = new HashMap<>(older);
+            kept.keySet().retainAll(values.keySet());
+            kept.keySet().retainAll(Version.differences(own, values));
+            if (!kept.isEmpty()) {
+                values.putAll(kept);
+                all.replace(name, new MapPropertySource(name, values));
+            }
+        });
+    }
+
     /** Returns the default properties that it has written, and those of the sources that it has added. */
     Map<String, Object> values() {
         Map<String, Object> values = new HashMap<>(defaultsAfter);
