@@ -146,6 +146,29 @@ class ConfigPostProcessingIT {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPushChangesOnlyTheDerivedValuesThatDependOnIt(boolean areDefaults) throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            String url = "jdbc:" + environment.getRequiredProperty("host");
+            Map<String, Object> values = Map.of("id", UUID.randomUUID().toString(), "url", url);
+            if (areDefaults) {
+                defaults(environment).putAll(values);
+            } else {
+                add(environment, "own", values);
+            }
+        };
+        try (Instance instance = files.start()) {
+            String id = instance.resolve("${id}");
+            for (String host : List.of("db2", "db3")) {
+                files.push("application.yml", "host: " + host);
+                files.nextEvent();
+                assertThat(instance.resolve("${url} ${id}")).isEqualTo("jdbc:" + host + " " + id);
+            }
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
     void aDecryptorMayPrecedeThePostProcessorThatProvidesTheEndpoints(Encryption encryption) throws Exception {
         files.push("application.yml", "password: " + encryption.encrypt("first"));
@@ -228,6 +251,19 @@ class ConfigPostProcessingIT {
             files.nextEvent();
             assertThat(instance.resolve("${host} ${tunnel}")).isEqualTo("db2 db1");
             assertThat(runs).hasValue(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
+    void aDecryptorListedAsRunOnceSeesTheFilesOfALaterProfile(Encryption encryption) {
+        files.push("application.yml", "password: " + encryption.encrypt("first"));
+        files.push("application-added.yml", "token: " + encryption.encrypt("second"));
+        encryption.enable();
+        OwnPostProcessor.later = environment -> environment.addActiveProfile("added");
+        String own = OwnPostProcessor.class.getName();
+        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
+            assertThat(instance.resolve("${password} ${token}")).isEqualTo("first second");
         }
     }
 
@@ -433,6 +469,46 @@ class ConfigPostProcessingIT {
             files.nextEvent();
             assertThat(instance.resolve("${copy}")).isEqualTo("db2");
         }
+    }
+
+    @Test
+    void aChangeArrivesOnceAPostProcessorWorksAgain() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isDown = new AtomicBoolean();
+        OwnPostProcessor.action = environment -> {
+            add(environment, "own", Map.of("url", "jdbc:" + environment.getProperty("host")));
+            Assert.state(!isDown.get(), "its server is unreachable");
+        };
+        try (Instance instance = files.start()) {
+            isDown.set(true);
+            long revision = files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
+            assertThat(details(instance)).contains("balsa.config.run-once");
+            assertThat(instance.resolve("${host} ${url}")).isEqualTo("db1 jdbc:db1");
+
+            isDown.set(false);
+            assertThat(files.nextEvent().revision()).isEqualTo(revision);
+            assertThat(instance.resolve("${host} ${url}")).isEqualTo("db2 jdbc:db2");
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondRunAtStartupReplacesWhatTheFirstHasAddedToTheApplication(boolean bothRegister) {
+        assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "Spring Boot 3 has other types");
+        files.push("application.yml", "host: db1");
+        List<String> calls = new ArrayList<>();
+        OwnPostProcessor.action = environment -> {
+            String host = environment.getProperty("host", "none");
+            OwnPostProcessor.Boot4.application().addInitializers(context -> calls.add("initializer " + host));
+            if (bothRegister || !host.equals("none")) {
+                OwnPostProcessor.Boot4.register(host, registered -> calls.add("registry " + registered));
+            }
+        };
+        OwnPostProcessor.later = environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1")));
+        files.start("balsa.endpoints=invalid://").close();
+        assertThat(calls).containsExactly("initializer db1", "registry db1");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,6 +111,20 @@ class ConfigRepetitionIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void aMapOfAllPropertiesFollowsNewKeys() throws Exception {
+        files.push("application.yml", "host: db1");
+        derive(environment -> Binder.get(environment)
+                .bind("", Bindable.mapOf(String.class, String.class))
+                .get()
+                .getOrDefault("secret", "none"));
+        try (Instance instance = files.start()) {
+            push("host: db1\nsecret: new");
+            assertThat(instance.resolve("${derived}")).isEqualTo("new");
+        }
+    }
+
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(strings = {"OWN_SOURCE", "OWN_WRAPPER", "OWN_COPY"})
@@ -188,6 +203,23 @@ class ConfigRepetitionIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void whatAPostProcessorAppendsToTheSourceOfAnotherDoesNotAccumulate() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("shared", new HashMap<>(Map.of("tags", "a"))));
+        OwnPostProcessor.later = environment -> map(environment, "shared")
+                .merge("tags", environment.getRequiredProperty("host"), (old, host) -> old + "," + host);
+        try (Instance instance = files.start()) {
+            for (String host : List.of("db2", "db3")) {
+                push("host: " + host);
+                assertThat(instance.resolve("${tags}")).isEqualTo("a," + host);
+            }
+        }
+    }
+
     private static Map<String, Object> map(ConfigurableEnvironment environment, String name) {
         PropertySource<?> source = environment.getPropertySources().get(name);
         return ((MapPropertySource) Objects.requireNonNull(source)).getSource();
@@ -213,6 +245,24 @@ class ConfigRepetitionIT {
                     assertThat(instance.resolve("${host}")).isEqualTo("db1");
                     assertThat(runs.getAndSet(0)).isEqualTo(1);
                 }
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theTimeThatAPostProcessorTakesDoesNotCountAgainstTheDeadline() {
+        Duration deadline = Duration.ofSeconds(15);
+        try (TestCluster other = TestCluster.start(1)) {
+            other.client().put(files.key("application.yml"), "host: db1");
+            other.kill("n1");
+            OwnPostProcessor.later = environment -> {
+                long end = System.nanoTime() + deadline.toNanos();
+                eventually(() -> System.nanoTime() - end > 0);
+                other.restart("n1");
+            };
+            try (Instance instance = files.start("balsa.endpoints=" + other.url("n1"), "balsa.deadline=" + deadline)) {
+                assertThat(instance.resolve("${host}")).isEqualTo("db1");
             }
         }
     }
@@ -246,7 +296,24 @@ class ConfigRepetitionIT {
 
     @Test
     @Tag("slow")
-    void aReconnectionRunsNothingEvenAfterAFailure() throws Exception {
+    void profilesKeepTheirOrderIfTheFilesLoadLate() {
+        files.push("application.yml", "stage: prod");
+        files.push(Map.of("application-prod.yml", "host: db1", "application-north.yml", "host: db2"));
+        OwnPostProcessor.action = environment -> environment.addActiveProfile(environment.getProperty("stage", "prod"));
+        OwnPostProcessor.later = environment -> {
+            environment.addActiveProfile("north");
+            environment
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        };
+        try (Instance instance = files.start("balsa.endpoints=invalid://")) {
+            assertThat(instance.resolve("${host}")).isEqualTo("db2");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aReconnectionRunsNothing() throws Exception {
         files.push("application.yml", "host: db1");
         Encryption.OWN_WRAPPER.enable();
         derive(environment -> environment.getRequiredProperty("host"));
@@ -254,17 +321,6 @@ class ConfigRepetitionIT {
             restartServer(instance);
             push("host: db1\nport: 1");
             assertThat(runs).hasValue(1);
-
-            files.push("application.yml", "user: orders");
-            eventually(() -> details(instance).contains("fails in " + OwnPostProcessor.class.getName()));
-            assertThat(details(instance)).contains("balsa.config.run-once");
-            restartServer(instance);
-            assertThat(instance.resolve("${host} ${derived}")).isEqualTo("db1 db1");
-
-            push("host: db2");
-            assertThat(instance.resolve("${derived}")).isEqualTo("db2");
-            assertThat(runs).hasValue(3);
-            assertThat(details(instance)).doesNotContain("problems");
         }
     }
 
@@ -292,8 +348,10 @@ class ConfigRepetitionIT {
             assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db1 1");
             assertThat(runs).hasValue(2);
 
+            restartServer(instance);
             push("db: {host: db2, port: 2}");
             assertThat(instance.resolve("${derived} ${db.port}")).isEqualTo("db2 2");
+            assertThat(runs).hasValue(3);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.spring.internal.config;
 
+import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,16 +53,22 @@ public final class PostProcessors {
      * Performs and records a post-processor's regular run.
      *
      * @param processor the next post-processor
+     * @param hasFiles whether the files are loaded, although a later post-processor may still select others
      * @param lacksFiles whether the files could not be loaded yet, so that {@link #catchUp} will follow
      */
-    public void run(Processor processor, boolean lacksFiles) {
-        boolean isPostponed = lacksFiles && isRunOnce(processor);
+    public void run(Processor processor, boolean hasFiles, boolean lacksFiles) {
+        boolean isPostponed = (hasFiles || lacksFiles) && isRunOnce(processor);
         Run run = new Run(processor, isPostponed ? unused -> {} : processor.first, environment);
-        if (run.failure != null && !lacksFiles) {
+        if (run.failure != null && !lacksFiles && !hasPostponed()) {
             throw run.failure;
         }
         run.isDue = run.failure != null || isPostponed;
         runs.add(run);
+    }
+
+    /** {@return whether a post-processor that runs only once is waiting for the final files} */
+    public boolean hasPostponed() {
+        return runs.stream().anyMatch(run -> run.isDue && run.failure == null);
     }
 
     /**
@@ -93,13 +100,21 @@ public final class PostProcessors {
         List<String> order = List.copyOf(Sources.byName(all).keySet());
         Deque<Runnable> restorations = new ArrayDeque<>();
         new ArrayDeque<>(runs).descendingIterator().forEachRemaining(run -> restorations.push(run.undo(all, order)));
+        // A profile that was chosen without any file is a guess. Any other stays, since its file may be the change.
+        if (previous.equals(Version.NONE)) {
+            List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
+            runs.forEach(run -> profiles.removeAll(run.profiles));
+            target.setActiveProfiles(profiles.toArray(String[]::new));
+        }
         Set<String> rewritten = new HashSet<>();
+        // A write into a predecessor's source cannot be taken back, so that source has to be created again.
+        runs.stream().filter(run -> isOutdated(run, changes)).forEach(run -> rewritten.addAll(run.extended));
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, previous) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : null;
             // One that acts only once in a JVM does not read the change, and writes nothing.
             if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
@@ -127,16 +142,30 @@ public final class PostProcessors {
         return run.isDue || (isAffected && !isRunOnce(run.processor));
     }
 
-    private Run runAgain(Run old, ConfigurableEnvironment target, Version seen) {
-        // A profile that it has chosen without any file is a guess. Any other stays, since its file may be the change.
-        List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
-        profiles.removeAll(seen.equals(Version.NONE) ? old.profiles : List.of());
-        target.setActiveProfiles(profiles.toArray(String[]::new));
-        Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
+    /** Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones. */
+    private Run runAgain(Run old, ConfigurableEnvironment target, Set<String> changed) {
+        MutablePropertySources all = target.getPropertySources();
+        Map<String, PropertySource<?>> input = Sources.byName(all);
+        Run run = perform(old, old.isDue ? old.processor.first : old.processor.again, target);
+        Map<String, Object> outdated = old.values();
+        outdated.keySet().retainAll(Version.differences(outdated, run.values()));
+        outdated.keySet().removeAll(changed);
+        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1) {
+            return run;
+        }
+        List<String> order = List.copyOf(input.keySet());
+        run.undo(all, order);
+        input.keySet().removeIf(name -> !name.startsWith(Slot.SCHEME));
+        input.values().forEach(unwrapped -> Sources.put(unwrapped, order, all));
+        return perform(old, old.processor.again.andThen(unused -> run.replaceRandom(outdated, all)), target);
+    }
+
+    private Run perform(Run old, Consumer<ConfigurableEnvironment> action, ConfigurableEnvironment target) {
+        Run run = new Run(old.processor, action, target);
         if (run.failure == null) {
             return run;
         }
-        var explained = new UnusableConfigException("the change fails in " + old.processor.name.get() + ": "
+        var explained = new InPostProcessor("the change fails in " + old.processor.name.get() + ": "
                 + new RedactedException(run.failure).getMessage() + ". If it cannot run twice, add it to " + RUN_ONCE);
         if (!old.isDue) {
             run.failure.addSuppressed(explained);

@@ -27,12 +27,14 @@ final class Run {
     final Map<String, PropertySource<?>> replacements;
     /** The names of the sources and default properties that it has written, which may be a predecessor's results. */
     final Set<String> written;
+    /** The names of the sources into whose maps it has written, without the default properties. */
+    final Set<String> extended;
     /** The profiles that it has activated. */
     final List<String> profiles;
 
     @Nullable
     RuntimeException failure;
-    /** Whether the regular run has been postponed, or has failed, while the files were missing. */
+    /** Whether the regular run has been postponed, or has failed while the files or a postponed run were missing. */
     boolean isDue;
 
     private final Map<String, PropertySource<?>> before;
@@ -71,6 +73,8 @@ final class Run {
         added = new HashMap<>(replacements);
         added.keySet().removeAll(before.keySet());
         written = new HashSet<>(Version.differences(maps, copyMaps(before)));
+        extended = new HashSet<>(written);
+        extended.remove(Sources.DEFAULTS);
         List.of(defaults, replacements.keySet()).forEach(written::addAll);
     }
 
@@ -111,6 +115,22 @@ final class Run {
             defaults.forEach(name -> values.compute(name, (unused, old) -> from.get(name)));
             all.replace(Sources.DEFAULTS, new MapPropertySource(Sources.DEFAULTS, values));
         }
+    }
+
+    /** Puts older values in place of the results in which another run with the same input differs from this one. */
+    void replaceRandom(Map<String, Object> older, MutablePropertySources all) {
+        Map<String, Object> own = values();
+        Sources.byName(all).forEach((name, source) -> {
+            boolean isResult = added.containsKey(name) || name.equals(Sources.DEFAULTS);
+            Map<String, Object> values = Sources.values(isResult ? source : null);
+            Map<String, Object> kept = new HashMap<>(older);
+            kept.keySet().retainAll(values.keySet());
+            kept.keySet().retainAll(Version.differences(own, values));
+            if (!kept.isEmpty()) {
+                values.putAll(kept);
+                all.replace(name, new MapPropertySource(name, values));
+            }
+        });
     }
 
     /** Returns the default properties that it has written, and those of the sources that it has added. */
