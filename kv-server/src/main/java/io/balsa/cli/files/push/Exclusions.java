@@ -54,7 +54,7 @@ final class Exclusions {
     private static String translate(MatchResult match, String glob) {
         String token = match.group();
         if (match.group(1) != null) {
-            return token.endsWith("/") ? "(?:.*/)?" : ".+";
+            return token.endsWith("/") ? "(?:.*/)?" : ".*";
         }
         if (token.equals("[") || token.startsWith("[[:")) {
             throw invalid(glob);

@@ -20,7 +20,7 @@ final class ExclusionsTest {
         "a/*.c, a/b.c, a/b/c.c x/a/b.c",
         "a/**/b, a/b a/x/y/b, a/xb",
         "**/b, b x/b, xb",
-        "a/**, a/b a/b/c, a",
+        "a/**, a/ a/b a/b/c, a",
         "?.[a-c], я.b, xx.b x.d",
         "[!a]x, bx, ax b/x",
         "\\*(+$, *(+$, a(+$"

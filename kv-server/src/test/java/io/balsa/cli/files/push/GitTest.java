@@ -148,6 +148,18 @@ final class GitTest extends SharedServer {
         assertThat(keys()).isEqualTo(all);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rules", "rules/", "rules/*", "rules/**"})
+    void pruneAcceptsAnAbsentSubmoduleThatIsExcluded(String pattern) throws Exception {
+        assertThat(shell("mkdir config/rules; git update-index --add --cacheinfo 160000," + "1".repeat(40)
+                        + ",config/rules"))
+                .isZero();
+        server.put("p/rules/b", "1");
+        push("--yes", "--tracked", "--prune").exits(4).prints("is not checked out");
+        push("--yes", "--tracked", "--prune", "--exclude", pattern).exits(0);
+        assertThat(keys()).contains("p/rules/b");
+    }
+
     @Test
     void noContentsAreShownIfGitRejectsTheRepository() throws IOException {
         write(".git/config", "[invalid");
