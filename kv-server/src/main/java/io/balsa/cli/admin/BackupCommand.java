@@ -103,10 +103,10 @@ public final class BackupCommand extends ClientCommand {
             }
             return verified;
         });
-        written.head().warning().ifPresent(line().getErr()::println);
+        written.head().warning().ifPresent(err()::println);
         String summary = output.name() + ": wrote and verified " + written.bytes() + " bytes";
         if (!output.isFile()) {
-            line().getErr().println(summary);
+            err().println(summary);
             return ExitCodes.OK;
         }
         int deleted = written.head().isLastResort() ? 0 : cleanup.run();
@@ -136,7 +136,7 @@ public final class BackupCommand extends ClientCommand {
             bytes += length;
             if (System.nanoTime() - printedAtNanos > PROGRESS_NANOS) {
                 printedAtNanos = System.nanoTime();
-                line().getErr().println((bytes >> 20) + " MiB downloaded");
+                err().println((bytes >> 20) + " MiB downloaded");
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.balsa.cli.admin;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
@@ -11,16 +11,11 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.logging.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa elections}. */
 @Command(
@@ -32,12 +27,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExample:%n",
         footer = {"  balsa elections --limit 5", "  balsa elections 8", "  balsa elections 8 --output json"})
-public final class ElectionsCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
+public final class ElectionsCommand extends ClusterCommand {
 
     @Parameters(
             arity = "0..1",
@@ -57,28 +47,25 @@ public final class ElectionsCommand implements Callable<Integer> {
         if (limit < 1 || limit > 1_000) {
             throw new IllegalArgumentException("--limit must be between 1 and 1000");
         }
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
         Elections response;
         try (BalsaClient client = options.open()) {
             response = term == null ? client.elections(limit) : client.election(term);
         } catch (NotAppliedException rejected) {
             if (term != null && rejected.code().equals("not_found")) {
-                line.getErr().println("balsa: no election is recorded for term " + term);
+                report("no election is recorded for term " + term);
                 return ExitCodes.NOT_FOUND;
             }
             throw rejected;
         }
         if (options.json()) {
             for (ElectionInfo election : response.elections()) {
-                json(line.getOut(), election);
+                json(out(), election);
             }
         } else {
-            table(line.getOut(), response);
+            table(out(), response);
         }
         for (Elections.Unreachable missing : response.unreachable()) {
-            line.getErr()
-                    .println("balsa: " + missing.node() + " could not be queried: "
-                            + ExitCodes.oneLine(missing.reason()));
+            report(missing.node() + " could not be queried: " + missing.reason());
         }
         return ExitCodes.OK;
     }

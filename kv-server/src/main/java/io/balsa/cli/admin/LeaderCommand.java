@@ -1,18 +1,12 @@
 package io.balsa.cli.admin;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
-import io.balsa.cli.support.Json;
 import io.balsa.client.BalsaClient;
 import java.io.IOException;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa leader}. */
 @Command(
@@ -30,12 +24,7 @@ public final class LeaderCommand {
             description = "Transfer leadership to another voter.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa leader transfer", "  balsa leader transfer n2"})
-    static final class Transfer implements Callable<Integer> {
-        @Spec
-        private @Nullable CommandSpec spec;
-
-        @Mixin
-        private final ClientOptions options = new ClientOptions();
+    static final class Transfer extends ClientCommand {
 
         @Parameters(
                 paramLabel = "nN",
@@ -44,17 +33,9 @@ public final class LeaderCommand {
         private @Nullable String target;
 
         @Override
-        public Integer call() throws IOException {
-            String leader;
-            try (BalsaClient client = options.open()) {
-                leader = client.transferLeadership(target);
-            }
-            var out = Objects.requireNonNull(spec).commandLine().getOut();
-            if (options.json()) {
-                Json.line(out, json -> json.writeStringField("leader", leader));
-            } else {
-                out.println(leader + " is the leader");
-            }
+        protected int call(BalsaClient client) throws IOException {
+            String leader = client.transferLeadership(target);
+            print(leader + " is the leader", json -> json.writeStringField("leader", leader));
             return ExitCodes.OK;
         }
     }

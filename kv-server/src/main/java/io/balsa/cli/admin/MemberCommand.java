@@ -2,23 +2,17 @@ package io.balsa.cli.admin;
 
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa member}: lists and changes the cluster's members. */
 @Command(
@@ -43,28 +37,14 @@ import picocli.CommandLine.Spec;
 public final class MemberCommand {
     private MemberCommand() {}
 
-    /** The options and the output that all four subcommands share. */
-    abstract static class Members implements Callable<Integer> {
-        @Spec
-        private @Nullable CommandSpec spec;
-
-        @Mixin
-        final ClientOptions options = new ClientOptions();
-
-        final boolean hasTimeout() {
-            return Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
-        }
-
-        final PrintWriter err() {
-            return Objects.requireNonNull(spec).commandLine().getErr();
-        }
+    /** The output that all four subcommands share. */
+    abstract static class Members extends ClusterCommand {
 
         final void print(MemberTable members) throws IOException {
-            PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
             if (options.json()) {
-                members.printJson(out);
+                members.printJson(out());
             } else {
-                members.print(out);
+                members.print(out());
             }
         }
     }
@@ -143,7 +123,8 @@ public final class MemberCommand {
 
         @Override
         BalsaClient open() {
-            return !hasTimeout() && HAS_HOST_NAME.matcher(server).find()
+            return !line().getParseResult().hasMatchedOption("--timeout")
+                            && HAS_HOST_NAME.matcher(server).find()
                     ? options.builder().deadline(LOOKUP_TIMEOUT).build()
                     : options.open();
         }
@@ -181,7 +162,7 @@ public final class MemberCommand {
                     .filter(member -> member.role().equals("voter"))
                     .count();
             if (voters == 2 && !options.json()) {
-                err().println("balsa: with two voters, the cluster tolerates no failure; it needs a third");
+                report("with two voters, the cluster tolerates no failure; it needs a third");
             }
         }
     }

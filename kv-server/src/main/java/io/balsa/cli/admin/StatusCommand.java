@@ -5,7 +5,7 @@ import io.balsa.cli.cluster.HealthOutput;
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
@@ -19,16 +19,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa status}. */
 @Command(
@@ -40,16 +35,10 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExample:%n",
         footer = {"  balsa status", "  balsa status --output json"})
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends ClusterCommand {
     /** Matches unencrypted URLs other than loopback ones. */
     private static final Pattern REMOTE_PLAINTEXT_URL =
             Pattern.compile("(?i)http://(?!localhost[:/]|localhost$|127\\.|\\[::1]).*");
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     /** One row of the output: a member, or an endpoint that is not a member. The id is empty if it is unknown. */
     private record Row(
@@ -64,7 +53,6 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         Survey survey;
         Map<String, JsonObject> relayed;
         try (Surveyor surveyor = Surveyor.ofAllMembers(options)) {
@@ -80,16 +68,16 @@ public final class StatusCommand implements Callable<Integer> {
         survey.outsiders().forEach(server -> rows.add(new Row(server.id(), server, MemberState.UNKNOWN, null)));
         if (options.json()) {
             for (Row row : rows) {
-                Json.line(out, json -> write(json, row, health));
+                Json.line(out(), json -> write(json, row, health));
             }
         } else {
             Table table = new Table(
                     "SERVER", "ROLE", "TERM", "LEADER", "COMMITTED", "APPLIED", "REVISION", "VERSION", "URL", "HEALTH");
             rows.forEach(row -> table.row(cells(row)));
-            table.print(out);
-            printClusters(out, rows);
-            HealthOutput.print(out, health);
-            warn(out, rows.stream().map(row -> row.server().url()).toList());
+            table.print(out());
+            printClusters(out(), rows);
+            HealthOutput.print(out(), health);
+            warn(out(), rows.stream().map(row -> row.server().url()).toList());
         }
         boolean hasLeader = survey.servers().stream().anyMatch(server -> server.isLeader() && !server.isStuck())
                 || health.stateOf(survey.cluster().text("leader")).isServing();

@@ -48,12 +48,10 @@ public final class AccessCommand {
         @Nullable
         NewToken create(BalsaClient client) throws IOException {
             NewToken token = client.access().enable().orElse(null);
-            if (token == null && json()) {
-                Json.line(line().getOut(), json -> json.writeBooleanField("enabled", true));
+            if (token == null && options.json()) {
+                Json.line(out(), json -> json.writeBooleanField("enabled", true));
             } else if (token == null) {
-                line().getErr()
-                        .println(
-                                "balsa: authentication is already on; to create an operator token, run 'balsa token new operator'");
+                report("authentication is already on; to create an operator token, run 'balsa token new operator'");
             }
             return token;
         }
@@ -64,7 +62,7 @@ public final class AccessCommand {
          */
         @Override
         void undoCreation(BalsaClient client, NewToken lost) {
-            try (BalsaClient operator = client().token(lost.secret()).build()) {
+            try (BalsaClient operator = options.builder().token(lost.secret()).build()) {
                 operator.access().disable();
             }
         }

@@ -40,9 +40,9 @@ public final class RoleCommand {
     /** The output shared by {@code list} and {@code set}. */
     abstract static class Roles extends ClientCommand {
         final void print(List<Role> roles) throws IOException {
-            if (json()) {
+            if (options.json()) {
                 for (Role role : roles) {
-                    Json.line(line().getOut(), json -> Json.role(json, role));
+                    Json.line(out(), json -> Json.role(json, role));
                 }
                 return;
             }
@@ -63,7 +63,7 @@ public final class RoleCommand {
                     table.row(role.name(), cluster, "-", "-");
                 }
             }
-            table.print(line().getOut());
+            table.print(out());
         }
     }
 

@@ -97,8 +97,8 @@ public final class TokenCommand {
             Table table = new Table("ID", "USER", "LABEL", "CREATED", "EXPIRES");
             for (String user : users) {
                 for (TokenInfo token : client.access().tokens(user)) {
-                    if (json()) {
-                        Json.line(line().getOut(), json -> describe(json, user, token));
+                    if (options.json()) {
+                        Json.line(out(), json -> describe(json, user, token));
                     } else {
                         table.row(
                                 token.id(),
@@ -109,8 +109,8 @@ public final class TokenCommand {
                     }
                 }
             }
-            if (!json()) {
-                table.print(line().getOut());
+            if (!options.json()) {
+                table.print(out());
             }
             return ExitCodes.OK;
         }

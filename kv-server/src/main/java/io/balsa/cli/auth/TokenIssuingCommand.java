@@ -7,7 +7,6 @@ import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.NewToken;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -64,16 +63,15 @@ abstract class TokenIssuingCommand extends ClientCommand {
     }
 
     private void print(NewToken token) throws IOException {
-        PrintWriter out = line().getOut();
         print(token.secret(), json -> {
             describe(json, token);
             json.writeStringField("token", token.secret());
         });
-        if (out.checkError()) {
+        if (out().checkError()) {
             throw new IOException("cannot write to standard output");
         }
-        if (!json() && isTerminal()) {
-            out.println("Save this " + token + " now. It will not be shown again.");
+        if (!options.json() && isTerminal()) {
+            out().println("Save this " + token + " now. It will not be shown again.");
         }
     }
 

@@ -31,9 +31,9 @@ public final class UserCommand {
     /** The output shared by {@code list} and {@code set}. */
     abstract static class Users extends ClientCommand {
         final void print(List<User> users) throws IOException {
-            if (json()) {
+            if (options.json()) {
                 for (User user : users) {
-                    Json.line(line().getOut(), json -> {
+                    Json.line(out(), json -> {
                         json.writeStringField("name", user.name());
                         Json.strings(json, "roles", user.roles());
                         Json.strings(json, "tokens", user.tokens());
@@ -45,7 +45,7 @@ public final class UserCommand {
             for (User user : users) {
                 table.row(user.name(), joined(user.roles()), joined(user.tokens()));
             }
-            table.print(line().getOut());
+            table.print(out());
         }
 
         private static String joined(List<String> words) {

@@ -3,7 +3,7 @@ package io.balsa.cli.bench;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.cli.load.LoadEngine;
 import io.balsa.cli.load.ScratchKeyspace;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.client.BalsaClient;
@@ -12,15 +12,10 @@ import io.balsa.client.ClusterStatus;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa bench}. */
 @Command(
@@ -36,7 +31,7 @@ import picocli.CommandLine.Spec;
             "  balsa bench puts --clients 64 --value-bytes 1000 --seconds 30",
             "  balsa bench gets --rate 2000       # latency at 2,000 operations/s"
         })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends ClusterCommand {
     private static final Duration WARM_UP = Duration.ofSeconds(2);
     private static final Duration FAILURE_PAUSE = Duration.ofMillis(5);
     private static final int CLIENTS_MAX_UNCONFIRMED = 64;
@@ -45,12 +40,6 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int SECONDS_MAX = 3_600;
     private static final int VALUE_BYTES_MAX = 1 << 20;
     private static final int RATE_MAX = 1_000_000;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Parameters(
             paramLabel = "puts|gets|locks|mix",
@@ -115,10 +104,10 @@ public final class BenchCommand implements Callable<Integer> {
             try (traffic) {
                 report = measure(client, keyspace, traffic, interruption);
             } finally {
-                keyspace.remove(traffic.hasUnknown()).ifPresent(this::printError);
+                keyspace.remove(traffic.hasUnknown()).ifPresent(this::report);
             }
             if (report != null) {
-                report.write(Objects.requireNonNull(spec).commandLine().getOut(), json || options.json());
+                report.write(out(), json || options.json());
             }
             boolean worked = report == null || report.anySucceeded();
             return interruption.exitCode(worked ? ExitCodes.OK : ExitCodes.NOT_APPLIED);
@@ -177,9 +166,5 @@ public final class BenchCommand implements Callable<Integer> {
         } catch (BalsaException unavailable) {
             return null;
         }
-    }
-
-    private void printError(String message) {
-        Objects.requireNonNull(spec).commandLine().getErr().println("balsa: " + ExitCodes.oneLine(message));
     }
 }

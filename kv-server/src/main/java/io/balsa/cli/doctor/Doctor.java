@@ -3,14 +3,13 @@ package io.balsa.cli.doctor;
 import io.balsa.cli.admin.BackupDirectory;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.health.ClusterHealth.MemberState;
 import io.balsa.health.Finding;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,14 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa doctor}. A subclass supplies the parsing of server settings. */
 @Command(
@@ -45,7 +40,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 no problems found, 1 problems found, 2" + " usage error, 4 the check could not be performed."
         })
-public abstract class Doctor implements Callable<Integer> {
+public abstract class Doctor extends ClusterCommand {
     private static final int EXIT_FINDINGS = 1;
 
     /** The shortest election timeout of the standard preset. */
@@ -53,12 +48,6 @@ public abstract class Doctor implements Callable<Integer> {
 
     private static final long MIN_FREE_BYTES = 64L << 20;
     private static final Duration BACKUP_AGE_MAX = Duration.ofHours(36);
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Option(names = "--config", paramLabel = "FILE", description = "Configuration file of a server on this machine.")
     private @Nullable String config;
@@ -103,19 +92,17 @@ public abstract class Doctor implements Callable<Integer> {
         if (checksMachine) {
             machine(diagnosis);
         }
-        boolean namesServers =
-                Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--endpoints");
+        boolean namesServers = line().getParseResult().hasMatchedOption("--endpoints");
         if (namesServers || !(checksMachine || backups != null)) {
             cluster(diagnosis);
         }
         if (backups != null) {
             backups(RawArguments.file(backups), diagnosis);
         }
-        PrintWriter out = spec.commandLine().getOut();
         if (json || options.json()) {
-            Json.line(out, diagnosis::write);
+            Json.line(out(), diagnosis::write);
         } else {
-            diagnosis.print(out);
+            diagnosis.print(out());
         }
         if (diagnosis.findings().isEmpty()) {
             return ExitCodes.OK;

@@ -13,7 +13,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.RevisionView;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -62,18 +61,17 @@ public final class DiffCommand extends ClientCommand {
     @Override
     protected int call(BalsaClient client) throws IOException {
         keys.validate();
-        PrintWriter out = line().getOut();
-        RevisionView first = from.view(client, line().getErr());
-        RevisionView second = to.view(client, line().getErr());
+        RevisionView first = from.view(client, err());
+        RevisionView second = to.view(client, err());
         Differences differences = keys.compare(client, first, second);
-        DifferencePrinter printer = new DifferencePrinter(out, json(), keysOnly);
+        DifferencePrinter printer = new DifferencePrinter(out(), options.json(), keysOnly);
         long count = 0;
-        for (Difference next = differences.next(); next != null && !out.checkError(); next = differences.next()) {
+        for (Difference next = differences.next(); next != null && !out().checkError(); next = differences.next()) {
             printer.print(next);
             count++;
         }
-        if (!json()) {
-            out.println(Values.count(count, "key") + " changed from revision " + describe(client, first) + " to "
+        if (!options.json()) {
+            out().println(Values.count(count, "key") + " changed from revision " + describe(client, first) + " to "
                     + describe(client, second));
         }
         return ExitCodes.OK;

@@ -92,9 +92,7 @@ public final class HistoryCommand {
         @Override
         HistoryStatus execute(BalsaClient client) {
             HistoryStatus status = client.history().disable();
-            line().getErr()
-                    .println(
-                            "balsa: the history was discarded; if a server has an etcd port, it turns history on again at once");
+            report("the history was discarded; if a server has an etcd port, it turns history on again at once");
             return status;
         }
     }
@@ -112,7 +110,7 @@ public final class HistoryCommand {
 
         @Override
         HistoryStatus execute(BalsaClient client) {
-            return client.history().compact(oldest.view(client, line().getErr()).revision());
+            return client.history().compact(oldest.view(client, err()).revision());
         }
     }
 

@@ -92,9 +92,9 @@ public final class RollbackCommand extends ClientCommand {
         if (files && prefix == null) {
             throw new IllegalArgumentException("--files requires --prefix");
         }
-        List<CallOption> options = fence.options();
+        List<CallOption> fenced = fence.options();
         review.validate(Objects.requireNonNull(streams));
-        RevisionView target = to.view(client, line().getErr());
+        RevisionView target = to.view(client, err());
         RevisionView current = client.history().pin();
         Markers markers = null;
         FileRollback tree = prefix == null ? null : new FileRollback(client, prefix, commandTo(target.revision()));
@@ -106,7 +106,7 @@ public final class RollbackCommand extends ClientCommand {
             if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
-            PlanWriter writer = new PlanWriter(client, options, "rolled back", plan);
+            PlanWriter writer = new PlanWriter(client, fenced, "rolled back", plan);
             if (markers != null) {
                 writer.useMarkersIfNeeded(markers);
             }
@@ -119,9 +119,8 @@ public final class RollbackCommand extends ClientCommand {
         if (transactions == 0) {
             String unknown = keys.unknownKey(client);
             if (unknown != null) {
-                line().getErr()
-                        .println("balsa: no such key, now or since revision " + revision + ": "
-                                + ExitCodes.oneLine(unknown) + "; use --prefix for all keys that start with it");
+                report("no such key, now or since revision " + revision + ": " + unknown
+                        + "; use --prefix for all keys that start with it");
                 return ExitCodes.NOT_FOUND;
             }
             summarize("nothing to roll back" + skippedText(), writer);
@@ -136,8 +135,8 @@ public final class RollbackCommand extends ClientCommand {
             return ExitCodes.OK;
         }
         String question = "Roll back " + scope + (transactions == 1 ? " atomically?" : "?");
-        if (!review.confirm(question, Objects.requireNonNull(streams), line().getErr())) {
-            line().getErr().println("balsa: cancelled; nothing was rolled back");
+        if (!review.confirm(question, Objects.requireNonNull(streams), err())) {
+            report("cancelled; nothing was rolled back");
             return ExitCodes.NOT_APPLIED;
         }
         return apply(writer, scope, revision);
@@ -147,7 +146,7 @@ public final class RollbackCommand extends ClientCommand {
     private boolean prepare(
             BalsaClient client, Differences differences, long revision, boolean holdsFiles, WritePlan plan)
             throws IOException {
-        DifferencePrinter printer = review.printer(line().getOut(), json());
+        DifferencePrinter printer = review.printer(out(), options.json());
         LeaseCheck leases = new LeaseCheck(client);
         for (Difference next = differences.next(); next != null; next = differences.next()) {
             if (keys.prefix() != null && Markers.isMarker(next.key())) {
@@ -164,12 +163,11 @@ public final class RollbackCommand extends ClientCommand {
                 printer.printSkipped(next, obstacle.get());
                 skipped++;
             } else if (restored != null && restored.value().remaining() > KeyService.VALUE_BYTES_MAX) {
-                line().getErr()
-                        .println("balsa: cannot restore '"
-                                + Values.escaped(next.key().toString()) + "': the value has "
-                                + restored.value().remaining() + " bytes, and the limit outside the etcd port is "
-                                + KeyService.VALUE_BYTES_MAX + "; nothing was rolled back; restore this key with an"
-                                + " etcd client first");
+                report("cannot restore '"
+                        + Values.escaped(next.key().toString()) + "': the value has "
+                        + restored.value().remaining() + " bytes, and the limit outside the etcd port is "
+                        + KeyService.VALUE_BYTES_MAX + "; nothing was rolled back; restore this key with an"
+                        + " etcd client first");
                 return false;
             } else {
                 printer.print(next);
@@ -185,16 +183,15 @@ public final class RollbackCommand extends ClientCommand {
                 + (usesMarkers
                         ? ", but 'balsa pull' and Spring applications wait for the last one"
                         : "; if the keys are pushed files, use --files");
-        line().getErr()
-                .println("balsa: this rollback is not atomic: it needs " + transactions
-                        + " transactions, because one is limited to " + ATOMIC_LIMIT
-                        + (atomic ? "; nothing was rolled back" : effect));
+        report("this rollback is not atomic: it needs " + transactions
+                + " transactions, because one is limited to " + ATOMIC_LIMIT
+                + (atomic ? "; nothing was rolled back" : effect));
         return !atomic;
     }
 
     private int apply(PlanWriter writer, String scope, long revision) throws IOException {
         try {
-            writer.apply(text -> line().getErr().println("balsa: warning: " + text));
+            writer.apply(text -> report("warning: " + text));
         } catch (BalsaException failure) {
             String message = ExitCodes.oneLine(failure.getMessage());
             if (writer.hasWritten()) {
@@ -205,7 +202,7 @@ public final class RollbackCommand extends ClientCommand {
             String undo = writer.canBeUndone()
                     ? "; to undo it, run: " + commandTo(writer.undoRevision()).without("--yes")
                     : "";
-            line().getErr().println("balsa: " + message + "; to try again, run: " + commandTo(revision) + undo);
+            report(message + "; to try again, run: " + commandTo(revision) + undo);
             return ExitCodes.of(failure);
         }
         String undo = writer.canBeUndone() ? "; undo this with --to " + writer.undoRevision() : "";

@@ -15,7 +15,6 @@ import io.balsa.client.KeyVersion;
 import io.balsa.client.TimedVersion;
 import io.balsa.client.TimedVersionPage;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -74,17 +73,15 @@ public final class VersionsCommand extends ClientCommand {
                 last = item.version();
                 left--;
             }
-        } while (page.more() && left > 0 && !line().getOut().checkError());
+        } while (page.more() && left > 0 && !out().checkError());
         if (last == null) {
-            line().getErr()
-                    .println("balsa: no such key since revision " + page.oldest() + ": " + ExitCodes.oneLine(key));
+            report("no such key since revision " + page.oldest() + ": " + key);
             return ExitCodes.NOT_FOUND;
         }
         if (times && hasSharedTimes) {
-            line().getErr()
-                    .println("balsa: a version marked 'same' has the time of the one above; select it by its revision");
+            report("a version marked 'same' has the time of the one above; select it by its revision");
         }
-        if (!page.more() && !json()) {
+        if (!page.more() && !options.json()) {
             explainStart(last, page.oldest());
         }
         return ExitCodes.OK;
@@ -93,18 +90,16 @@ public final class VersionsCommand extends ClientCommand {
     private void explainStart(KeyVersion last, long oldest) {
         KeyValue entry = last.entry();
         if (entry != null && last.revision() < oldest) {
-            line().getOut()
-                    .println("The history starts at revision " + oldest + ". To read the last version listed, use"
-                            + " --revision " + oldest + ".");
+            out().println("The history starts at revision " + oldest + ". To read the last version listed, use"
+                    + " --revision " + oldest + ".");
         } else if (entry == null || entry.version() > 1) {
-            line().getOut().println("The history starts at revision " + oldest + ". Older versions are not available.");
+            out().println("The history starts at revision " + oldest + ". Older versions are not available.");
         }
     }
 
     private void print(KeyVersion version, @Nullable Instant time) throws IOException {
-        PrintWriter out = line().getOut();
-        if (json()) {
-            Json.line(out, json -> write(json, version, time));
+        if (options.json()) {
+            Json.line(out(), json -> write(json, version, time));
             return;
         }
         if (rowFormat == null) {
@@ -112,19 +107,19 @@ public final class VersionsCommand extends ClientCommand {
                     + Math.max(
                             "REVISION".length(),
                             Long.toString(version.revision()).length()) + "s  %-7s  %-7s  %s";
-            out.println(timeCell("TIME") + rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
+            out().println(timeCell("TIME") + rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
         }
-        out.print(timeCell(nextTime(time)));
+        out().print(timeCell(nextTime(time)));
         KeyValue entry = version.entry();
         if (entry == null) {
-            out.println(rowFormat
+            out().println(rowFormat
                     .formatted(version.revision(), version.expired() ? "expired" : "delete", "", "")
                     .stripTrailing());
         } else {
             String text = Values.text(entry);
             String value = text == null ? Values.binary(entry) : Table.cell(text, VALUE_CHARS_MAX);
             String lease = entry.lease() == 0 ? "" : "  (lease " + entry.lease() + ")";
-            out.println(rowFormat.formatted(version.revision(), "put", entry.version(), value + lease));
+            out().println(rowFormat.formatted(version.revision(), "put", entry.version(), value + lease));
         }
     }
 

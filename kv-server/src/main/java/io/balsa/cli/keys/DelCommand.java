@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
@@ -15,15 +15,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa del}. */
 @Command(
@@ -38,15 +34,9 @@ import picocli.CommandLine.Spec;
             "  balsa del --prefix sessions/",
             "  balsa del --prefix events/ --non-atomic"
         })
-public final class DelCommand implements Callable<Integer> {
+public final class DelCommand extends ClusterCommand {
     /** The servers' {@code keyBytes} limit. A longer prefix is also rejected as too large. */
     private static final int KEY_BYTES_MAX = 4_096;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Mixin
     private final FenceOptions fence = new FenceOptions();
@@ -79,7 +69,6 @@ public final class DelCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
         if ((key == null) == (prefix == null)) {
             throw new IllegalArgumentException("specify either a key or --prefix");
         }
@@ -94,13 +83,13 @@ public final class DelCommand implements Callable<Integer> {
         }
         try (BalsaClient client = options.open()) {
             if (dryRun) {
-                DeletePreview preview = new DeletePreview(client, line.getOut(), line.getErr(), options.json());
+                DeletePreview preview = new DeletePreview(client, out(), err(), options.json());
                 return prefix != null
                         ? preview.prefix(Key.of(prefix), nonAtomic)
                         : preview.key(Key.of(Objects.requireNonNull(key)), revision);
             }
             try {
-                return report(line, delete(client));
+                return printCount(delete(client));
             } catch (NotAppliedException rejected) {
                 if (prefix == null
                         || !rejected.code().equals("too_large")
@@ -108,40 +97,38 @@ public final class DelCommand implements Callable<Integer> {
                     throw rejected;
                 }
                 if (nonAtomic) {
-                    return deleteInBatches(line, client, Key.of(prefix));
+                    return deleteInBatches(client, Key.of(prefix));
                 }
-                line.getErr().println("balsa: " + ExitCodes.oneLine(rejected.getMessage()) + DeletePreview.ADVICE);
+                report(rejected.getMessage() + DeletePreview.ADVICE);
                 return ExitCodes.NOT_APPLIED;
             }
         }
     }
 
-    private int deleteInBatches(CommandLine line, BalsaClient client, Key large) throws IOException {
-        BatchedDelete batches = new BatchedDelete(client, fence.options(), line.getErr());
+    private int deleteInBatches(BalsaClient client, Key large) throws IOException {
+        BatchedDelete batches = new BatchedDelete(client, fence.options(), err());
         try {
             batches.run(large);
         } catch (BalsaException failure) {
             if (batches.deleted() == 0) {
                 throw failure;
             }
-            line.getErr()
-                    .println(
-                            "balsa: the delete is incomplete: " + ExitCodes.oneLine(failure.getMessage()) + "; deleted "
-                                    + (failure instanceof UnknownOutcomeException ? "at least " : "")
-                                    + Progress.keys(batches.deleted())
-                                    + "; run the command again to delete the rest");
+            report("the delete is incomplete: " + failure.getMessage() + "; deleted "
+                    + (failure instanceof UnknownOutcomeException ? "at least " : "")
+                    + Progress.keys(batches.deleted())
+                    + "; run the command again to delete the rest");
             return ExitCodes.of(failure);
         }
-        return report(line, batches.deleted());
+        return printCount(batches.deleted());
     }
 
-    private int report(CommandLine line, long deleted) throws IOException {
+    private int printCount(long deleted) throws IOException {
         if (options.json()) {
-            Json.line(line.getOut(), json -> json.writeNumberField("deleted", deleted));
+            Json.line(out(), json -> json.writeNumberField("deleted", deleted));
         } else if (prefix != null || deleted > 0) {
-            line.getOut().println("deleted " + deleted);
+            out().println("deleted " + deleted);
         } else {
-            line.getErr().println("balsa: no such key: " + ExitCodes.oneLine(key));
+            report("no such key: " + key);
         }
         return deleted == 0 && prefix == null ? ExitCodes.NOT_FOUND : ExitCodes.OK;
     }

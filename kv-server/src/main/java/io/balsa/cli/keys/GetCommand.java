@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.RevisionOption;
@@ -12,16 +12,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa get}. */
 @Command(
@@ -34,15 +30,10 @@ import picocli.CommandLine.Spec;
             "  balsa get greeting --revision 57",
             "  balsa get picture --raw > picture.png"
         })
-public final class GetCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class GetCommand extends ClusterCommand {
 
     @ParentCommand
     private @Nullable StandardStreams streams;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Parameters(paramLabel = "KEY", description = "Key to read.")
     private String key = "";
@@ -55,18 +46,17 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
         Optional<KeyValue> found;
         try (BalsaClient client = options.open()) {
             RevisionView view = revision.view(client);
             found = view == null ? client.get(key) : view.get(key);
         }
         if (found.isEmpty()) {
-            line.getErr().println("balsa: no such key: " + ExitCodes.oneLine(key));
+            report("no such key: " + key);
             return ExitCodes.NOT_FOUND;
         }
         if (options.json()) {
-            Json.line(line.getOut(), json -> Json.keyValue(json, found.get(), true));
+            Json.line(out(), json -> Json.keyValue(json, found.get(), true));
             return ExitCodes.OK;
         }
         PrintStream out = Objects.requireNonNull(streams).out();

@@ -4,9 +4,9 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** Bytes that a command takes from a file or from standard input. */
 final class Input {
@@ -39,9 +39,9 @@ final class Input {
     }
 
     /** Reads standard input. On a terminal, first explains that the command waits for {@code what}. */
-    static byte[] standard(StandardStreams streams, CommandSpec spec, String what) throws IOException {
+    static byte[] standard(StandardStreams streams, PrintWriter err, String what) throws IOException {
         if (streams.isTerminal()) {
-            spec.commandLine().getErr().println("reading the " + what + " from standard input; press Ctrl-D to finish");
+            err.println("reading the " + what + " from standard input; press Ctrl-D to finish");
         }
         return all(streams.in(), STANDARD);
     }

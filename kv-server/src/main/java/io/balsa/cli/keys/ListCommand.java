@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.RevisionOption;
@@ -13,15 +13,9 @@ import io.balsa.client.RevisionView;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa list}. */
 @Command(
@@ -34,14 +28,8 @@ import picocli.CommandLine.Spec;
             "  balsa list config/ --keys-only --limit 10",
             "  balsa list config/ --revision now"
         })
-public final class ListCommand implements Callable<Integer> {
+public final class ListCommand extends ClusterCommand {
     private static final int PAGE_SIZE = 500;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Mixin
     private final PrefixArgument prefix = new PrefixArgument();
@@ -63,7 +51,6 @@ public final class ListCommand implements Callable<Integer> {
         if (limit < 1) {
             throw new IllegalArgumentException("--limit must be at least 1");
         }
-        CommandLine line = Objects.requireNonNull(spec).commandLine();
         ListQuery query = ListQuery.prefix(prefix.value()).withPageSize((int) Math.min(limit, PAGE_SIZE));
         query = keysOnly ? query.withoutValues() : query;
         query = reverse ? query.reversed() : query;
@@ -75,11 +62,11 @@ public final class ListCommand implements Callable<Integer> {
             do {
                 page = view == null ? client.listPage(query) : view.listPage(query);
                 List<KeyValue> items = page.items();
-                print(line.getOut(), items.subList(0, (int) Math.min(left, items.size())), first);
+                print(out(), items.subList(0, (int) Math.min(left, items.size())), first);
                 left -= items.size();
                 first = false;
                 query = query.from(page.cursor());
-            } while (page.more() && left > 0 && !line.getOut().checkError());
+            } while (page.more() && left > 0 && !out().checkError());
         }
         return ExitCodes.OK;
     }

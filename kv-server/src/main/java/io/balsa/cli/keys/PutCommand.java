@@ -1,10 +1,9 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
-import io.balsa.cli.support.Json;
 import io.balsa.cli.support.LeaseIdConverter;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
@@ -12,22 +11,18 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.PutResult;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa put}. */
 @Command(
@@ -43,15 +38,10 @@ import picocli.CommandLine.Spec;
             "  balsa put greeting hi --if-revision 57",
             "  balsa put session/7 ada --ttl 30m"
         })
-public final class PutCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class PutCommand extends ClusterCommand {
 
     @ParentCommand
     private @Nullable StandardStreams streams;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
     private String key = "";
@@ -125,21 +115,16 @@ public final class PutCommand implements Callable<Integer> {
         try (BalsaClient client = options.open()) {
             result = put(client, Key.of(key), bytes);
         }
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        if (options.json()) {
-            Json.line(out, json -> {
-                json.writeStringField("key", key);
-                json.writeBooleanField("created", result.created());
-                json.writeNumberField("version", result.version());
-                json.writeNumberField("createRevision", result.createRevision());
-                json.writeNumberField("modRevision", result.modRevision());
-                if (expiry.lease(result) != 0) {
-                    json.writeNumberField("lease", expiry.lease(result));
-                }
-            });
-        } else {
-            out.println((result.created() ? "created" : "updated") + " at revision " + result.modRevision());
-        }
+        print((result.created() ? "created" : "updated") + " at revision " + result.modRevision(), json -> {
+            json.writeStringField("key", key);
+            json.writeBooleanField("created", result.created());
+            json.writeNumberField("version", result.version());
+            json.writeNumberField("createRevision", result.createRevision());
+            json.writeNumberField("modRevision", result.modRevision());
+            if (expiry.lease(result) != 0) {
+                json.writeNumberField("lease", expiry.lease(result));
+            }
+        });
         return ExitCodes.OK;
     }
 
@@ -184,6 +169,6 @@ public final class PutCommand implements Callable<Integer> {
         if (value != null && !value.equals("-")) {
             return value.getBytes(StandardCharsets.UTF_8);
         }
-        return Input.standard(Objects.requireNonNull(streams), Objects.requireNonNull(spec), "value");
+        return Input.standard(Objects.requireNonNull(streams), err(), "value");
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.cli.keys;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
@@ -13,19 +13,15 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.PutResult;
 import io.balsa.client.TxnResult;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa txn}. */
 @Command(
@@ -43,15 +39,10 @@ import picocli.CommandLine.Spec;
             "    \"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}},{\"incr\":{\"key\":\"n\",\"by\":1}}],",
             "    \"else\":[{\"get\":{\"key\":\"a\"}}]}' | balsa txn"
         })
-public final class TxnCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class TxnCommand extends ClusterCommand {
 
     @ParentCommand
     private @Nullable StandardStreams streams;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Mixin
     private final FenceOptions fence = new FenceOptions();
@@ -67,20 +58,18 @@ public final class TxnCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean isFile = file != null && !file.equals("-");
         String name = isFile ? Objects.requireNonNull(file) : Input.STANDARD;
-        byte[] bytes = isFile
-                ? Input.file(name)
-                : Input.standard(Objects.requireNonNull(streams), Objects.requireNonNull(spec), "transaction");
+        byte[] bytes =
+                isFile ? Input.file(name) : Input.standard(Objects.requireNonNull(streams), err(), "transaction");
         TxnFile txn = TxnFile.read(bytes, name);
         TxnResult result;
         try (BalsaClient client = options.open()) {
             result = client.commit(txn.toTxn(), fence.options().toArray(CallOption[]::new));
         }
         List<TxnFile.Step> steps = txn.steps(result.succeeded());
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (options.json()) {
-            Json.line(out, json -> write(json, result, steps));
+            Json.line(out(), json -> write(json, result, steps));
         } else {
-            out.println((result.succeeded() ? "then" : "else") + " at revision " + result.revision());
+            out().println((result.succeeded() ? "then" : "else") + " at revision " + result.revision());
             Table table = new Table();
             for (int i = 0; i < steps.size(); i++) {
                 TxnFile.Step step = steps.get(i);
@@ -94,7 +83,7 @@ public final class TxnCommand implements Callable<Integer> {
                     }
                 }
             }
-            table.print(out);
+            table.print(out());
         }
         return result.succeeded() ? ExitCodes.OK : ExitCodes.CONDITION_FAILED;
     }

@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.StandardStreams;
@@ -13,20 +13,13 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa watch}. */
 @Command(
@@ -48,15 +41,10 @@ import picocli.CommandLine.Spec;
             "  balsa watch config/ --initial -o json | while read -r change; do …; done",
             "  balsa watch config/ --from 58"
         })
-public final class WatchCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class WatchCommand extends ClusterCommand {
 
     @ParentCommand
     private @Nullable StandardStreams streams;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Key prefix to watch. Default: all keys")
     private String prefix = "";
@@ -81,7 +69,7 @@ public final class WatchCommand implements Callable<Integer> {
         watched = initial ? watched.initial() : watched;
         watched = from == null ? watched : watched.from(from);
         watched = previous ? watched.withPrevious() : watched;
-        Printer printer = new Printer(Objects.requireNonNull(spec).commandLine());
+        Printer printer = new Printer();
         try (BalsaClient client = options.builder().followReplacement(true).build()) {
             client.watch(watched, printer);
             printer.finished.await();
@@ -95,17 +83,10 @@ public final class WatchCommand implements Callable<Integer> {
 
     private final class Printer implements WatchListener {
         private final CountDownLatch finished = new CountDownLatch(1);
-        private final PrintWriter out;
-        private final PrintWriter err;
         /** Whether the existing keys are still being printed. */
         private boolean isListing = initial;
         /** The rejection that ended the watch, or null if it ended because standard output was closed. */
         private volatile @Nullable NotAppliedException rejection;
-
-        Printer(CommandLine line) {
-            this.out = line.getOut();
-            this.err = line.getErr();
-        }
 
         @Override
         public void changed(Changes changes) {
@@ -136,7 +117,7 @@ public final class WatchCommand implements Callable<Integer> {
                 } else {
                     // A script may take the rest of the line as the key.
                     boolean isMarked = change.expired() && streams != null && streams.isTerminal();
-                    out.println(text(change) + (isMarked ? "  (expired)" : ""));
+                    out().println(text(change) + (isMarked ? "  (expired)" : ""));
                 }
             }
             endIfReaderIsGone();
@@ -151,7 +132,7 @@ public final class WatchCommand implements Callable<Integer> {
                     json.writeNumberField("revision", revision);
                 });
             } else {
-                err.println((revision == 0
+                err().println((revision == 0
                                 ? "balsa: earlier changes may have been missed"
                                 : "balsa: changes after revision " + revision + " were lost")
                         + (initial ? "; printing all keys again" : ""));
@@ -173,7 +154,7 @@ public final class WatchCommand implements Callable<Integer> {
 
         @Override
         public void disconnected(String reason) {
-            err.println("balsa: the watch is disconnected, retrying: " + ExitCodes.oneLine(reason));
+            report("the watch is disconnected, retrying: " + reason);
         }
 
         @Override
@@ -184,14 +165,14 @@ public final class WatchCommand implements Callable<Integer> {
 
         private void print(Json.Members members) {
             try {
-                Json.line(out, members);
+                Json.line(out(), members);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }
         }
 
         private void endIfReaderIsGone() {
-            if (out.checkError()) {
+            if (out().checkError()) {
                 finished.countDown();
             }
         }

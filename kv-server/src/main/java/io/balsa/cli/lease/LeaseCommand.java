@@ -107,29 +107,28 @@ public final class LeaseCommand {
             String cursor = null;
             do {
                 LeasePage page = client.listLeases(cursor);
-                if (cursor == null && !json()) {
-                    line().getOut().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
+                if (cursor == null && !options.json()) {
+                    out().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
                 }
                 for (LeasePage.Item item : page.items()) {
                     printItem(item);
                 }
                 cursor = page.cursor();
-            } while (cursor != null && !line().getOut().checkError());
+            } while (cursor != null && !out().checkError());
             return ExitCodes.OK;
         }
 
         private void printItem(LeasePage.Item item) throws IOException {
             LeaseInfo lease = item.lease();
-            if (json()) {
-                Json.line(line().getOut(), json -> {
+            if (options.json()) {
+                Json.line(out(), json -> {
                     describe(json, lease);
                     json.writeStringField("owner", item.owner());
                     json.writeStringField("lock", item.lock());
                     json.writeBooleanField("waiting", item.waiting());
                 });
             } else {
-                line().getOut()
-                        .printf(
+                out().printf(
                                 ROW,
                                 hex ? hex(lease.id()) : lease.id(),
                                 seconds(lease.ttl()),
@@ -171,7 +170,7 @@ public final class LeaseCommand {
             }
             try {
                 String why = lease.lost().get();
-                line().getErr().println("balsa: lease " + id + " is lost: " + ExitCodes.oneLine(why));
+                report("lease " + id + " is lost: " + why);
             } catch (ExecutionException impossible) {
                 throw new IllegalStateException(impossible);
             }

@@ -4,7 +4,7 @@ import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
 import io.balsa.cli.supervisor.Supervisor;
 import io.balsa.cli.supervisor.Supervisor.Leftovers;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
@@ -23,21 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs a command while a lock is held, for {@code balsa lock} and {@code balsa elect}. */
-abstract class LockedCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
+abstract class LockedCommand extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock or election.")
     private String name = "";
@@ -84,8 +75,7 @@ abstract class LockedCommand implements Callable<Integer> {
     public final Integer call() throws InterruptedException {
         checkOptions();
         Platform.CURRENT.requireIntactArguments(command);
-        Messages output =
-                new Messages(Objects.requireNonNull(spec).commandLine().getErr());
+        Messages output = new Messages(err());
         messages = output;
         // The messages are flushed first, because closing the supervisor may kill this process.
         try (Supervisor supervisor = new Supervisor(ttl, this::printError);

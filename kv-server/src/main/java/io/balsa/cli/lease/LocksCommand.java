@@ -74,10 +74,10 @@ public final class LocksCommand extends ClientCommand {
             return printHistory(client, name);
         }
         if (lock == null) {
-            line().getErr().println("balsa: no holder: " + ExitCodes.oneLine(name) + recipeHint(client, name));
+            report("no holder: " + name + recipeHint(client, name));
             return ExitCodes.NOT_FOUND;
         }
-        if (json()) {
+        if (options.json()) {
             printJson(lock);
         } else {
             printQueue(lock);
@@ -87,16 +87,16 @@ public final class LocksCommand extends ClientCommand {
     }
 
     private int printHistory(BalsaClient client, String lock) throws IOException, InterruptedException {
-        JsonObject found = LockHistoryQuery.fetch(clientOptions(), lock);
+        JsonObject found = LockHistoryQuery.fetch(options, lock);
         List<JsonObject> holders = found.objects("holders");
-        if (json()) {
-            LockHistoryOutput.json(line().getOut(), found);
+        if (options.json()) {
+            LockHistoryOutput.json(out(), found);
         } else {
-            LockHistoryOutput.text(line().getOut(), found, clientOptions().consistency() == Consistency.STALE);
+            LockHistoryOutput.text(out(), found, options.consistency() == Consistency.STALE);
             adviseValue(holders.stream().anyMatch(hold -> hold.text("value").isEmpty()));
         }
         if (holders.isEmpty()) {
-            line().getErr().println("balsa: no recorded holder: " + ExitCodes.oneLine(lock) + recipeHint(client, lock));
+            report("no recorded holder: " + lock + recipeHint(client, lock));
             return ExitCodes.NOT_FOUND;
         }
         return ExitCodes.OK;
@@ -104,10 +104,9 @@ public final class LocksCommand extends ClientCommand {
 
     private void adviseValue(boolean isMissing) {
         if (isMissing) {
-            line().getErr()
-                    .println(
-                            "balsa: a holder has no value. To identify it, pass --value \"$(hostname)\" to 'balsa lock' or 'balsa elect',"
-                                    + " or set the lock's value in Java or HTTP.");
+            report(
+                    "a holder has no value. To identify it, pass --value \"$(hostname)\" to 'balsa lock' or 'balsa elect',"
+                            + " or set the lock's value in Java or HTTP.");
         }
     }
 
@@ -136,7 +135,7 @@ public final class LocksCommand extends ClientCommand {
             for (LockInfo lock : page.items()) {
                 Holder holder = lock.holder();
                 lacksValue |= holder.value().isEmpty();
-                if (json()) {
+                if (options.json()) {
                     printJson(lock);
                 } else {
                     table.row(
@@ -149,9 +148,9 @@ public final class LocksCommand extends ClientCommand {
                 }
             }
             cursor = page.cursor();
-        } while (cursor != null && !line().getOut().checkError());
-        if (!json()) {
-            table.print(line().getOut());
+        } while (cursor != null && !out().checkError());
+        if (!options.json()) {
+            table.print(out());
             adviseValue(lacksValue);
         }
     }
@@ -163,9 +162,9 @@ public final class LocksCommand extends ClientCommand {
         for (LockInfo.QueueEntry waiter : lock.queue()) {
             table.row(cells("waiting", waiter.lease(), waiter.value(), waiter.ttl(), waiter.remaining()));
         }
-        table.print(line().getOut());
+        table.print(out());
         if (lock.queueIsLonger()) {
-            line().getOut().println("further waiters are not shown");
+            out().println("further waiters are not shown");
         }
     }
 
@@ -184,7 +183,7 @@ public final class LocksCommand extends ClientCommand {
     }
 
     private void printJson(LockInfo lock) throws IOException {
-        Json.line(line().getOut(), json -> {
+        Json.line(out(), json -> {
             Holder holder = lock.holder();
             json.writeStringField("name", holder.name());
             json.writeNumberField("fence", holder.fence());

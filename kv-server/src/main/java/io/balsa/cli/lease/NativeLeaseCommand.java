@@ -35,9 +35,8 @@ abstract class NativeLeaseCommand extends ClientCommand {
             if (!rejected.code().equals("lease_not_found") || !exists(client)) {
                 throw rejected;
             }
-            line().getErr()
-                    .println("balsa: lease " + id + " was granted through the etcd port; try 'etcdctl lease "
-                            + etcdctlCommand + " " + LeaseCommand.hex(id) + "'");
+            report("lease " + id + " was granted through the etcd port; try 'etcdctl lease " + etcdctlCommand + " "
+                    + LeaseCommand.hex(id) + "'");
             return ExitCodes.NOT_FOUND;
         }
     }

@@ -119,8 +119,4 @@ public final class StepDownCommand extends ClientCommand {
     private static String describe(Holder holder) {
         return (holder.value().isEmpty() ? "the holder" : holder.value()) + " (fencing token " + holder.fence() + ")";
     }
-
-    private void report(String message) {
-        line().getErr().println("balsa: " + ExitCodes.oneLine(message));
-    }
 }

@@ -73,7 +73,7 @@ public final class ExportCommand extends ClientCommand {
         ExportWriter.Summary summary =
                 output.write(Objects.requireNonNull(streams).out(), (out, part) -> export(client, out));
         if (!output.isFile()) {
-            line().getErr().println(describe(summary));
+            err().println(describe(summary));
             return ExitCodes.OK;
         }
         print(name + ": " + describe(summary), json -> {
@@ -105,9 +105,8 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private ExportWriter.Summary export(BalsaClient client, OutputStream out) throws IOException {
-        Progress progress = new Progress(line().getErr());
-        Long requested =
-                revision == null ? null : revision.view(client, line().getErr()).revision();
+        Progress progress = new Progress(err());
+        Long requested = revision == null ? null : revision.view(client, err()).revision();
         ExportWriter writer = new ExportWriter(out, prefix, progress);
         return backup == null
                 ? ClusterExport.run(client, prefix, requested, writer)

@@ -87,7 +87,7 @@ public final class ImportCommand extends ClientCommand {
         if (overwrite && skipExisting) {
             throw new IllegalArgumentException("--overwrite and --skip-existing cannot be combined");
         }
-        Progress progress = new Progress(line().getErr());
+        Progress progress = new Progress(err());
         if (name.startsWith("http://") || name.startsWith("https://")) {
             rejectOptions(FILE_OPTIONS, "a file");
             return migrate(client, progress);
@@ -95,7 +95,7 @@ public final class ImportCommand extends ClientCommand {
         CommandSpec etcdOptions =
                 Objects.requireNonNull(line().getCommandSpec().mixins().get(ETCD_OPTIONS));
         rejectOptions(etcdOptions.optionsMap().keySet(), "a running etcd, whose URL starts with http:// or https://");
-        try (ImportFile file = new ImportFile(selection, progress, this::warn)) {
+        try (ImportFile file = new ImportFile(selection, progress, this::report)) {
             try (InputStream in = open()) {
                 file.load(in);
             } catch (InvalidFileException invalid) {
@@ -114,11 +114,11 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private int migrate(BalsaClient client, Progress progress) throws IOException {
-        EtcdApi target = etcd.target(clientOptions());
+        EtcdApi target = etcd.target(options);
         Migration.Choices choices = new Migration.Choices(
                 selection.prefix, selection.skipOversized, etcd.skipUsers, overwrite, etcd.deleteExtra);
         MigrationReport report = new MigrationReport(this::print, progress, dryRun);
-        return new Migration(etcd.source(name, clientOptions()), target, client, choices, report, this::warn).run();
+        return new Migration(etcd.source(name, options), target, client, choices, report, this::report).run();
     }
 
     private InputStream open() throws IOException {
@@ -156,7 +156,7 @@ public final class ImportCommand extends ClientCommand {
             return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
         }
         if (file.etcdRevision() > 0 && !keepRevision) {
-            warn(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
+            report(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
         }
         if (dryRun) {
             return ExitCodes.OK;
@@ -193,14 +193,14 @@ public final class ImportCommand extends ClientCommand {
             });
         } else if (action == Action.CONFLICT && !skipExisting && conflictsShown < CONFLICTS_SHOWN_MAX) {
             conflictsShown++;
-            warn("conflict at " + entry.describe());
+            report("conflict at " + entry.describe());
         }
     }
 
     private void summarize(ImportFile file, Pass pass) throws IOException {
         long detached = pass.count(Action.OVERWRITE_LEASED);
         if (detached > 0) {
-            warn("overwriting " + (dryRun ? "would remove" : "removed") + " the lease of " + Progress.keys(detached)
+            report("overwriting " + (dryRun ? "would remove" : "removed") + " the lease of " + Progress.keys(detached)
                     + " in the cluster; such keys become permanent");
         }
         long conflicts = skipExisting ? 0 : pass.count(Action.CONFLICT);
@@ -222,18 +222,14 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private int conflict(Pass pass, String consequence) {
-        warn("the cluster has a different value or lease for " + Progress.keys(pass.count(Action.CONFLICT))
+        report("the cluster has a different value or lease for " + Progress.keys(pass.count(Action.CONFLICT))
                 + consequence + "; " + CHOICES);
         return ExitCodes.CONDITION_FAILED;
     }
 
     private int stop(Pass.Failure failure, String consequence) {
-        warn(source() + ": " + failure.entry().describe() + ": "
+        report(source() + ": " + failure.entry().describe() + ": "
                 + failure.cause().getMessage() + consequence);
         return ExitCodes.of(failure.cause());
-    }
-
-    private void warn(String message) {
-        line().getErr().println("balsa: " + ExitCodes.oneLine(message));
     }
 }

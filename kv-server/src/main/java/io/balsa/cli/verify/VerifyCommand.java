@@ -2,6 +2,7 @@ package io.balsa.cli.verify;
 
 import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.cli.support.Json;
@@ -11,21 +12,15 @@ import io.balsa.client.ClusterStatus;
 import io.balsa.client.Consistency;
 import io.balsa.platform.Platform;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa verify}. */
 @Command(
@@ -48,7 +43,7 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 no violation, 1 violation found, 2 usage error, 4 no server"
                     + " available or the cluster contains other data, 5 inconclusive."
         })
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends ClusterCommand {
     private static final int EXIT_VIOLATION = 1;
     private static final int CLIENTS_MAX = 50;
     private static final int SECONDS_MAX = 3_600;
@@ -56,12 +51,6 @@ public final class VerifyCommand implements Callable<Integer> {
     private static final DateTimeFormatter DIRECTORY = DateTimeFormatter.ofPattern(
                     "'balsa-verify-'uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
 
     @Option(
             names = "--seconds",
@@ -161,7 +150,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 faults.run(every.compareTo(maxInterval) < 0 ? every : maxInterval, workload.endNanos(), interruption);
                 workload.finish();
             } finally {
-                keyspace.remove(workload.progress().hasUnknown()).ifPresent(this::printError);
+                keyspace.remove(workload.progress().hasUnknown()).ifPresent(this::report);
             }
             return interruption.isInterrupted() ? interruption.exitCode(0) : checkAndReport(workload, faults, wanted);
         }
@@ -187,18 +176,17 @@ public final class VerifyCommand implements Callable<Integer> {
         if (evidence != null) {
             evidence.write(summary.text(), result, workload.history().operations(), workload.holds());
         }
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         String written = directory;
         if (json || options.json()) {
-            Json.line(out, document -> {
+            Json.line(out(), document -> {
                 summary.write(document);
                 document.writeStringField("report", written);
             });
         } else {
-            out.print(summary.text());
-            out.flush();
+            out().print(summary.text());
+            out().flush();
             if (written != null) {
-                out.println("The report and the operation history are in " + written);
+                out().println("The report and the operation history are in " + written);
             }
         }
         return switch (result.verdict()) {
@@ -206,9 +194,5 @@ public final class VerifyCommand implements Callable<Integer> {
             case VIOLATION -> EXIT_VIOLATION;
             case UNKNOWN -> ExitCodes.UNKNOWN;
         };
-    }
-
-    private void printError(String message) {
-        Objects.requireNonNull(spec).commandLine().getErr().println("balsa: " + ExitCodes.oneLine(message));
     }
 }

@@ -8,12 +8,11 @@ import io.balsa.cli.files.SizeLimit;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
-import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
-import io.balsa.cli.support.Json;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
@@ -27,17 +26,13 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa pull}. */
 @Command(
@@ -57,11 +52,8 @@ import picocli.CommandLine.Spec;
             "Exit codes: 1 no keys, 3 the check failed, the lock timed out, or the change is held back or incomplete,"
                     + " 4 another failure, 7 the reload failed."
         })
-public final class PullCommand implements Callable<Integer> {
+public final class PullCommand extends ClusterCommand {
     private static final long RETRY_SECONDS_MAX = 30;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "DIR", description = "Directory for the files of this prefix. It is created if necessary.")
     private String directory = "";
@@ -103,9 +95,6 @@ public final class PullCommand implements Callable<Integer> {
     @Mixin
     private final Hooks hooks = new Hooks();
 
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
     private final Semaphore events = new Semaphore(0);
 
     @Override
@@ -117,7 +106,7 @@ public final class PullCommand implements Callable<Integer> {
                 .consistency(Consistency.LINEARIZABLE)
                 .followReplacement(watch)
                 .releaseLocksOnClose(false);
-        try (Messages messages = new Messages(line().getErr());
+        try (Messages messages = new Messages(err());
                 OverwriteExit overwriteExit = new OverwriteExit()) {
             overwriteExit.start(new ProgramFiles(), messages, hooks::isRunning);
             try (BalsaClient client = builder.build();
@@ -242,20 +231,11 @@ public final class PullCommand implements Callable<Integer> {
     private void print(Puller.Result result) throws IOException {
         long revision = result.files().revision();
         int count = result.files().files().size();
-        if (options.json()) {
-            Json.line(line().getOut(), json -> {
-                json.writeNumberField("revision", revision);
-                json.writeNumberField("files", count);
-                json.writeBooleanField("changed", result.changed());
-            });
-        } else {
-            line().getOut()
-                    .println((result.changed() ? "switched to" : "up to date at") + " revision " + revision + " ("
-                            + Values.count(count, "file") + ")");
-        }
-    }
-
-    private CommandLine line() {
-        return Objects.requireNonNull(spec).commandLine();
+        String state = result.changed() ? "switched to" : "up to date at";
+        print(state + " revision " + revision + " (" + Values.count(count, "file") + ")", json -> {
+            json.writeNumberField("revision", revision);
+            json.writeNumberField("files", count);
+            json.writeBooleanField("changed", result.changed());
+        });
     }
 }

@@ -155,7 +155,7 @@ public final class PushCommand extends ClientCommand {
 
     /** Prints the changes, without the contents of any file that Git may ignore. */
     private void printChanges(PushChanges changes, SourceDirectory source) throws IOException {
-        DifferencePrinter printer = review.printer(line().getOut(), json());
+        DifferencePrinter printer = review.printer(out(), options.json());
         Set<Key> ignored = Set.of();
         try {
             ignored = source.ignoredByGit();
@@ -179,7 +179,7 @@ public final class PushCommand extends ClientCommand {
     }
 
     private void warn(String text) {
-        line().getErr().println("balsa: warning: " + text);
+        report("warning: " + text);
     }
 
     private int confirmAndApply(PlanWriter writer, FilePrefix target) throws IOException {
@@ -190,7 +190,7 @@ public final class PushCommand extends ClientCommand {
             return ExitCodes.OK;
         }
         String question = "Push " + scope + (writer.usesMarkers() ? " in several transactions?" : " atomically?");
-        if (!review.confirm(question, Objects.requireNonNull(streams), line().getErr())) {
+        if (!review.confirm(question, Objects.requireNonNull(streams), err())) {
             throw new IOException("cancelled");
         }
         try {
@@ -211,7 +211,7 @@ public final class PushCommand extends ClientCommand {
         String undo = writer.canBeUndone()
                 ? "; to undo it, run: " + IncompleteChange.rollback(push, target.text(), writer.undoRevision())
                 : "";
-        line().getErr().println("balsa: " + message + "; to try again, run: " + push + undo);
+        report(message + "; to try again, run: " + push + undo);
         return ExitCodes.of(failure);
     }
 
