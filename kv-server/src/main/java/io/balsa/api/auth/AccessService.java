@@ -59,59 +59,30 @@ public final class AccessService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get(ACCESS, this::show).requires(RoutePermission.NOTHING);
-        routes.put(ACCESS, this::setEnabled)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.put(ACCESS, this::setEnabled)).takesBody();
         routes.get("/v1/roles", exchange -> list(exchange, this::roles))
                 .requires(RoutePermission.OPERATE)
                 .parameters(CONSISTENCY, TIMEOUT);
         routes.get(ROLE, this::role).requires(RoutePermission.OPERATE).parameters(CONSISTENCY, TIMEOUT);
-        routes.put(ROLE, this::putRole)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.delete(ROLE, exchange -> delete(exchange, new AccessCommand.DeleteRole(name(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.put(ROLE, this::putRole)).takesBody();
+        gateway.operatorChange(
+                routes.delete(ROLE, exchange -> delete(exchange, new AccessCommand.DeleteRole(name(exchange)))));
         routes.get("/v1/users", exchange -> list(exchange, this::users))
                 .requires(RoutePermission.OPERATE)
                 .parameters(CONSISTENCY, TIMEOUT);
         routes.get(USER, this::user).requires(RoutePermission.OPERATE).parameters(CONSISTENCY, TIMEOUT);
-        routes.put(USER, this::putUser)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.delete(USER, exchange -> delete(exchange, new AccessCommand.DeleteUser(name(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.put(USER, this::putUser)).takesBody();
+        gateway.operatorChange(
+                routes.delete(USER, exchange -> delete(exchange, new AccessCommand.DeleteUser(name(exchange)))));
         routes.get(USER + "/tokens", this::listTokens)
                 .requires(RoutePermission.OPERATE)
                 .parameters(CONSISTENCY, TIMEOUT);
-        routes.post(USER + "/tokens", this::newToken)
-                .requires(RoutePermission.OPERATE)
-                .takesBody()
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.post(USER + "/tokens", this::newToken)).takesBody();
         routes.allowVariableInQuery(ROLE);
         routes.allowVariableInQuery(USER);
         routes.allowVariableInQuery(USER + "/tokens", "/v1/tokens");
-        routes.delete("/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.delete(
+                "/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange)))));
     }
 
     /** Returns the user or role name in the path. Throws {@link Refused} if it is invalid. */

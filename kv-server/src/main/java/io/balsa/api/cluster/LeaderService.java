@@ -1,13 +1,10 @@
 package io.balsa.api.cluster;
 
-import static io.balsa.api.support.CommonParameters.TIMEOUT;
-
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
-import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -42,12 +39,8 @@ public final class LeaderService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.post("/v1/cluster/leader", this::transfer)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.post("/v1/cluster/leader", this::transfer))
+                .takesBody();
     }
 
     private void transfer(Exchange exchange) {

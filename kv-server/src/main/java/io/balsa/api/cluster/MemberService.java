@@ -68,24 +68,12 @@ public final class MemberService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get("/v1/cluster", this::show).requires(RoutePermission.VIEW);
-        routes.post(MEMBERS, this::add)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.delete(MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(
-                        MEMBERS + "/{id}/promote",
-                        exchange -> change(exchange, new MembershipChange.Promote(member(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.post(MEMBERS, this::add)).takesBody();
+        gateway.operatorChange(routes.delete(
+                MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange)))));
+        gateway.operatorChange(routes.post(
+                MEMBERS + "/{id}/promote",
+                exchange -> change(exchange, new MembershipChange.Promote(member(exchange)))));
     }
 
     /** Sends the members as this server knows them, and their health. */

@@ -49,24 +49,9 @@ public final class HistoryService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get(HISTORY, this::show).requires(RoutePermission.USER).parameters(CONSISTENCY, TIMEOUT);
-        routes.put(HISTORY, this::configure)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(HISTORY + "/advance", this::advance)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(HISTORY + "/compact", this::compact)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.put(HISTORY, this::configure)).takesBody();
+        gateway.operatorChange(routes.post(HISTORY + "/advance", this::advance)).takesBody();
+        gateway.operatorChange(routes.post(HISTORY + "/compact", this::compact)).takesBody();
     }
 
     private void show(Exchange exchange) {

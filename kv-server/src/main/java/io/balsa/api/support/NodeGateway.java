@@ -2,6 +2,7 @@ package io.balsa.api.support;
 
 import io.balsa.admission.auth.AuthenticatedNode;
 import io.balsa.http.Exchange;
+import io.balsa.http.Route;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
@@ -90,5 +91,13 @@ public final class NodeGateway {
         }
         responses.refused(exchange, Refusal.NOT_LEADER, status.leader(), status.term());
         return true;
+    }
+
+    /** Declares a route as a change that only operators may make, which is audited, and which the leader serves. */
+    public Route operatorChange(Route route) {
+        return route.requires(RoutePermission.OPERATE)
+                .parameters(CommonParameters.TIMEOUT)
+                .audited()
+                .redirectsEarly(this::redirects);
     }
 }
