@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response of an {@link Exchange}. Set its headers, then call one {@code send} method or {@code stream}. Owned by the event loop. */
@@ -52,6 +53,15 @@ public final class Response {
     /** Returns the event loop's shared JSON buffer, cleared. Send it before any other request can use it. */
     public JsonBuffer json() {
         return exchange.dispatcher.json.clear();
+    }
+
+    /** Responds with a JSON object, whose members the caller writes. */
+    public void sendObject(int status, Consumer<JsonBuffer> members) {
+        JsonBuffer json = json();
+        json.beginObject();
+        members.accept(json);
+        json.endObject();
+        send(status, json);
     }
 
     public void send(int status, JsonBuffer json) {

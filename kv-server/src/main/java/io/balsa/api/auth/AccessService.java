@@ -109,14 +109,12 @@ public final class AccessService implements Service {
     private void show(Exchange exchange) {
         Access access = responses.node.access();
         String user = access.userOf(responses.callers.credential(exchange));
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("enabled", access.isAuthEnabled());
-        json.nullable("user", user);
-        names(json, "roles", user == null ? List.of() : access.users().getOrDefault(user, List.of()));
-        RoleJson.rights(json, access.rolesOf(responses.callers.credential(exchange)));
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("enabled", access.isAuthEnabled());
+            json.nullable("user", user);
+            names(json, "roles", user == null ? List.of() : access.users().getOrDefault(user, List.of()));
+            RoleJson.rights(json, access.rolesOf(responses.callers.credential(exchange)));
+        });
     }
 
     private static void names(JsonBuffer json, String name, List<String> names) {
@@ -151,15 +149,13 @@ public final class AccessService implements Service {
         if (!token.isEmpty()) {
             exchange.setAuditTarget("on, operator token " + Tokens.id(Tokens.credential(token)));
         }
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("enabled", on);
-        if (!token.isEmpty()) {
-            json.field("user", Role.OPERATOR);
-            json.field("token", token);
-        }
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("enabled", on);
+            if (!token.isEmpty()) {
+                json.field("user", Role.OPERATOR);
+                json.field("token", token);
+            }
+        });
     }
 
     private void newToken(Exchange exchange) {
@@ -181,12 +177,10 @@ public final class AccessService implements Service {
         // requested.
         boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;
         write(exchange, command, isPlain ? command.withoutDetails() : command, result -> {
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            json.field("id", Tokens.id(credential));
-            json.field("token", token);
-            json.endObject();
-            exchange.response().send(201, json);
+            exchange.response().sendObject(201, json -> {
+                json.field("id", Tokens.id(credential));
+                json.field("token", token);
+            });
         });
     }
 
@@ -213,11 +207,7 @@ public final class AccessService implements Service {
     }
 
     private static void send(Exchange exchange, int status, Role role) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        RoleJson.fields(json, role);
-        json.endObject();
-        exchange.response().send(status, json);
+        exchange.response().sendObject(status, json -> RoleJson.fields(json, role));
     }
 
     private void putUser(Exchange exchange) {
@@ -231,11 +221,8 @@ public final class AccessService implements Service {
                 throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
             }
             write(exchange, command, result -> {
-                JsonBuffer json = exchange.response().json();
-                json.beginObject();
-                user(json, responses.node.access(), name, roles);
-                json.endObject();
-                exchange.response().send(status(result), json);
+                exchange.response()
+                        .sendObject(status(result), json -> user(json, responses.node.access(), name, roles));
             });
         });
     }
@@ -243,11 +230,9 @@ public final class AccessService implements Service {
     private void delete(Exchange exchange, AccessCommand command) {
         exchange.admit();
         write(exchange, command, result -> {
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            json.field("deleted", result == Outcome.AccessChanged.Result.DELETED ? 1 : 0);
-            json.endObject();
-            exchange.response().send(200, json);
+            exchange.response()
+                    .sendObject(
+                            200, json -> json.field("deleted", result == Outcome.AccessChanged.Result.DELETED ? 1 : 0));
         });
     }
 
@@ -293,13 +278,11 @@ public final class AccessService implements Service {
 
     private void list(Exchange exchange, Items items) {
         read(exchange, access -> {
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            json.beginArray("items");
-            items.write(json, access);
-            json.endArray();
-            json.endObject();
-            exchange.response().send(200, json);
+            exchange.response().sendObject(200, json -> {
+                json.beginArray("items");
+                items.write(json, access);
+                json.endArray();
+            });
         });
     }
 
@@ -358,11 +341,7 @@ public final class AccessService implements Service {
             if (roles == null) {
                 throw new Refused(Problems.userNotFound(name));
             }
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            user(json, access, name, roles);
-            json.endObject();
-            exchange.response().send(200, json);
+            exchange.response().sendObject(200, json -> user(json, access, name, roles));
         });
     }
 

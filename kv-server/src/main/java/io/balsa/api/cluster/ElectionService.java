@@ -137,19 +137,17 @@ public final class ElectionService implements Service {
             Map<NodeId, String> unreachable,
             Content content) {
         responses.raftHeaders(exchange, status.leader(), status.term());
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        content.write(json, ElectionSummary.byTerm(known));
-        json.beginArray("unreachable");
-        for (Map.Entry<NodeId, String> peer : unreachable.entrySet()) {
-            json.beginObject();
-            json.field("node", peer.getKey().toString());
-            json.field("reason", peer.getValue());
-            json.endObject();
-        }
-        json.endArray();
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            content.write(json, ElectionSummary.byTerm(known));
+            json.beginArray("unreachable");
+            for (Map.Entry<NodeId, String> peer : unreachable.entrySet()) {
+                json.beginObject();
+                json.field("node", peer.getKey().toString());
+                json.field("reason", peer.getValue());
+                json.endObject();
+            }
+            json.endArray();
+        });
     }
 
     private static void summary(JsonBuffer json, ElectionSummary summary) {

@@ -7,7 +7,6 @@ import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
 import io.balsa.http.Problem;
 import io.balsa.http.Routes;
@@ -72,14 +71,13 @@ public final class LeaderService implements Service {
     private void transferred(Exchange exchange, LeaderTransfer.Result result) {
         if (result instanceof LeaderTransfer.Result.Done done) {
             responses.raftHeaders(exchange, done.leader(), done.term());
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            json.field("leader", done.leader().toString());
-            json.nullable("leaderUrl", responses.url(done.leader()));
-            json.field("term", done.term());
-            json.field("failureTolerance", responses.node.status().membership().failureTolerance());
-            json.endObject();
-            exchange.response().send(200, json);
+            exchange.response().sendObject(200, json -> {
+                json.field("leader", done.leader().toString());
+                json.nullable("leaderUrl", responses.url(done.leader()));
+                json.field("term", done.term());
+                json.field(
+                        "failureTolerance", responses.node.status().membership().failureTolerance());
+            });
         } else if (result instanceof LeaderTransfer.Result.Refused refused) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else if (result instanceof LeaderTransfer.Result.NoTarget none) {

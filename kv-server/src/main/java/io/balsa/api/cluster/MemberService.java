@@ -91,24 +91,22 @@ public final class MemberService implements Service {
             Membership membership,
             @Nullable ClusterHealth health) {
         exchange.response().header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("clusterId", cluster.id());
-        json.nullable("clusterUuid", cluster.uuid());
-        responses.leaderFields(json, status);
-        json.field("term", status.term());
-        json.field("membershipRevision", membership.revision());
-        json.field("failureTolerance", membership.failureTolerance());
-        json.beginArray("members");
-        for (Member member : membership.members()) {
-            member(json, status, member, health);
-        }
-        json.endArray();
-        if (health != null) {
-            health(json, health);
-        }
-        json.endObject();
-        exchange.response().send(httpStatus, json);
+        exchange.response().sendObject(httpStatus, json -> {
+            json.field("clusterId", cluster.id());
+            json.nullable("clusterUuid", cluster.uuid());
+            responses.leaderFields(json, status);
+            json.field("term", status.term());
+            json.field("membershipRevision", membership.revision());
+            json.field("failureTolerance", membership.failureTolerance());
+            json.beginArray("members");
+            for (Member member : membership.members()) {
+                member(json, status, member, health);
+            }
+            json.endArray();
+            if (health != null) {
+                health(json, health);
+            }
+        });
     }
 
     private static void health(JsonBuffer json, ClusterHealth health) {

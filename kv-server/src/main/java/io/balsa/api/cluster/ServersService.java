@@ -3,7 +3,6 @@ package io.balsa.api.cluster;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.Routes;
@@ -59,21 +58,19 @@ public final class ServersService implements Service {
 
     private void respond(Exchange exchange, NodeStatus status, Round round) {
         responses.raftHeaders(exchange, status.leader(), status.term());
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.beginArray("servers");
-        round.reports.values().forEach(json::element);
-        json.endArray();
-        json.beginArray("unreachable");
-        round.unreachable.forEach((server, reason) -> {
-            json.beginObject();
-            json.field("node", server.toString());
-            json.field("reason", reason);
-            json.endObject();
+        exchange.response().sendObject(200, json -> {
+            json.beginArray("servers");
+            round.reports.values().forEach(json::element);
+            json.endArray();
+            json.beginArray("unreachable");
+            round.unreachable.forEach((server, reason) -> {
+                json.beginObject();
+                json.field("node", server.toString());
+                json.field("reason", reason);
+                json.endObject();
+            });
+            json.endArray();
         });
-        json.endArray();
-        json.endObject();
-        exchange.response().send(200, json);
     }
 
     /** Collects the servers' reports. They arrive on any thread; read them only after the last one. */

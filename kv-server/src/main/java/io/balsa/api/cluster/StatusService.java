@@ -4,7 +4,6 @@ import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.node.NodeStatus;
@@ -34,21 +33,15 @@ public final class StatusService implements Service {
         responses.raftHeaders(exchange, status.leader(), status.term());
         responses.revisionHeader(exchange, status.state().revision());
         responses.writeSinceHeader(exchange, 0);
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        serverJson.status(json, status);
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> serverJson.status(json, status));
     }
 
     private void version(Exchange exchange) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("version", version);
-        json.field("clusterId", cluster.id());
-        json.nullable("clusterUuid", cluster.uuid());
-        json.field("java", Runtime.version().toString());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("version", version);
+            json.field("clusterId", cluster.id());
+            json.nullable("clusterUuid", cluster.uuid());
+            json.field("java", Runtime.version().toString());
+        });
     }
 }

@@ -11,7 +11,6 @@ import io.balsa.api.support.Problems;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
@@ -211,18 +210,16 @@ public final class HistoryService implements Service {
     }
 
     private static void send(Exchange exchange, HistoryStatus status, long revision) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("enabled", status.enabled());
-        if (status.enabled()) {
-            json.field("maxBytes", status.bytesMax());
-            json.field("maxAgeMillis", status.ageMillisMax());
-            json.field("bytes", status.bytes());
-            json.field("oldest", status.oldestRevision());
-            json.field("oldestAgeMillis", status.oldestAgeMillis());
-        }
-        json.field("revision", revision);
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("enabled", status.enabled());
+            if (status.enabled()) {
+                json.field("maxBytes", status.bytesMax());
+                json.field("maxAgeMillis", status.ageMillisMax());
+                json.field("bytes", status.bytes());
+                json.field("oldest", status.oldestRevision());
+                json.field("oldestAgeMillis", status.oldestAgeMillis());
+            }
+            json.field("revision", revision);
+        });
     }
 }

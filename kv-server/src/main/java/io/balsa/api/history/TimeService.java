@@ -74,12 +74,10 @@ public final class TimeService implements Service {
             return;
         }
         QueryResult.Timed timed = (QueryResult.Timed) result;
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("revision", timed.found());
-        timeField(json, timed.timeMillis());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("revision", timed.found());
+            timeField(json, timed.timeMillis());
+        });
     }
 
     /** Writes the field {@code time}, unless the time is unknown. */

@@ -87,22 +87,20 @@ public final class VersionService implements Service {
         Query.Versions request = (Query.Versions) query;
         QueryResult.Versions page = (QueryResult.Versions) result;
         Set<Long> endedLeases = Set.copyOf(page.endedLeases());
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.beginArray("items");
-        for (int i = 0; i < page.items().size(); i++) {
-            version(json, page.items().get(i), page.times().get(i), !request.keysOnly(), endedLeases);
-        }
-        json.endArray();
-        json.field("more", page.next() != 0);
-        if (page.next() != 0) {
-            PageCursor.Position next = new PageCursor.Position(request.key().toBytes(), page.next());
-            json.field("cursor", PageCursor.encode(KeyRange.of(request.key()), true, CURSOR_DISCRIMINATOR, next));
-        }
-        json.field("oldest", page.oldestRevision());
-        json.field("revision", page.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.beginArray("items");
+            for (int i = 0; i < page.items().size(); i++) {
+                version(json, page.items().get(i), page.times().get(i), !request.keysOnly(), endedLeases);
+            }
+            json.endArray();
+            json.field("more", page.next() != 0);
+            if (page.next() != 0) {
+                PageCursor.Position next = new PageCursor.Position(request.key().toBytes(), page.next());
+                json.field("cursor", PageCursor.encode(KeyRange.of(request.key()), true, CURSOR_DISCRIMINATOR, next));
+            }
+            json.field("oldest", page.oldestRevision());
+            json.field("revision", page.revision());
+        });
     }
 
     private static void version(

@@ -10,7 +10,6 @@ import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.RequestHead;
@@ -73,12 +72,10 @@ public final class AppendService implements Service {
         Key key = append.keyAt(written.revision());
         exchange.response().header(Headers.LOCATION, location(exchange.rawVariable(), key.toString()));
         exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        KeyJson.fields(json, key, written);
-        LeaseParameters.field(json, exchange.parameters(), written);
-        json.endObject();
-        exchange.response().send(201, json);
+        exchange.response().sendObject(201, json -> {
+            KeyJson.fields(json, key, written);
+            LeaseParameters.field(json, exchange.parameters(), written);
+        });
     }
 
     /**

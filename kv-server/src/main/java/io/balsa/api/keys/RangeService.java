@@ -191,22 +191,18 @@ public final class RangeService implements Service {
 
     private static void counted(Exchange exchange, Query query, QueryResult result) {
         QueryResult.Count count = (QueryResult.Count) result;
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("count", count.count());
-        json.field("capped", count.capped());
-        json.field("revision", count.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("count", count.count());
+            json.field("capped", count.capped());
+            json.field("revision", count.revision());
+        });
     }
 
     private static void listed(Exchange exchange, QueryResult.Page result, boolean pinned) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        page(exchange, json, result, pinned);
-        json.field("revision", result.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            page(exchange, json, result, pinned);
+            json.field("revision", result.revision());
+        });
     }
 
     private static void page(Exchange exchange, JsonBuffer json, QueryResult.Page page, boolean pinned) {
@@ -264,11 +260,7 @@ public final class RangeService implements Service {
         }
         exchange.admit();
         gateway.write(exchange, new Command.DeleteRange(range, DELETE_KEYS_MAX), outcome -> {
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            KeyJson.fields(json, (Outcome.Deleted) outcome);
-            json.endObject();
-            exchange.response().send(200, json);
+            exchange.response().sendObject(200, json -> KeyJson.fields(json, (Outcome.Deleted) outcome));
         });
     }
 }

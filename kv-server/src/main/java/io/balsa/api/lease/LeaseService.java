@@ -132,12 +132,10 @@ public final class LeaseService implements Service {
 
     /** Responds with the number of keys that were deleted with the lease. */
     static void ended(Exchange exchange, Outcome outcome) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("deleted", ((Outcome.Ended) outcome).keys());
-        json.field("revision", outcome.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("deleted", ((Outcome.Ended) outcome).keys());
+            json.field("revision", outcome.revision());
+        });
     }
 
     private void get(Exchange exchange) {
@@ -152,14 +150,12 @@ public final class LeaseService implements Service {
             exchange.response().send(Problems.leaseNotFound(id));
             return;
         }
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("lease", id);
-        json.field("ttlMillis", lease.ttlMillis());
-        json.field("remainingMillis", lease.remainingMillis());
-        json.field("keys", lease.keys());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("lease", id);
+            json.field("ttlMillis", lease.ttlMillis());
+            json.field("remainingMillis", lease.remainingMillis());
+            json.field("keys", lease.keys());
+        });
     }
 
     private void list(Exchange exchange) {
@@ -176,27 +172,25 @@ public final class LeaseService implements Service {
     }
 
     private static void listed(Exchange exchange, QueryResult.Leases page) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.beginArray("items");
-        for (QueryResult.Leases.Item lease : page.items()) {
-            json.beginObject();
-            json.field("lease", lease.id());
-            json.field("ttlMillis", lease.ttlMillis());
-            json.field("remainingMillis", lease.remainingMillis());
-            json.field("keys", lease.keys());
-            json.nullable("owner", lease.owner());
-            json.nullable("lock", lease.lock());
-            json.field("waiting", lease.waiting());
-            json.endObject();
-        }
-        json.endArray();
-        json.field("more", page.last() != 0);
-        if (page.last() != 0) {
-            json.field("cursor", Long.toString(page.last()));
-        }
-        json.field("revision", page.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.beginArray("items");
+            for (QueryResult.Leases.Item lease : page.items()) {
+                json.beginObject();
+                json.field("lease", lease.id());
+                json.field("ttlMillis", lease.ttlMillis());
+                json.field("remainingMillis", lease.remainingMillis());
+                json.field("keys", lease.keys());
+                json.nullable("owner", lease.owner());
+                json.nullable("lock", lease.lock());
+                json.field("waiting", lease.waiting());
+                json.endObject();
+            }
+            json.endArray();
+            json.field("more", page.last() != 0);
+            if (page.last() != 0) {
+                json.field("cursor", Long.toString(page.last()));
+            }
+            json.field("revision", page.revision());
+        });
     }
 }

@@ -100,33 +100,32 @@ public final class LockHistoryService implements Service {
     }
 
     private void send(Exchange exchange, Key name, LockHistory.View view, @Nullable Holder holder) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.textField("name", name.toBytes());
-        json.field("server", gateway.responses.node.status().id().toString());
-        time(json, "completeSince", view.completeSinceMillis());
-        json.beginArray("holders");
-        for (Hold hold : view.holds()) {
-            json.beginObject();
-            json.field("fence", hold.fence());
-            json.textField("value", hold.value());
-            json.nullable("user", hold.user());
-            time(json, "start", hold.startMillis());
-            time(json, "end", hold.endMillis());
-            json.field("state", hold.state().name().toLowerCase(Locale.ROOT));
-            json.nullable("endedBy", hold.endedBy());
-            String askedBy = askedBy(hold, holder);
-            json.field("askedToStepDown", askedBy != null);
-            json.nullable("askedBy", askedBy == null || askedBy.isEmpty() ? null : askedBy);
-            ReleaseReason reported = hold.reported();
-            json.nullable(
-                    "reportedCause", reported == null ? null : reported.cause().apiName());
-            json.nullable("reportedText", reported == null ? null : reported.text());
-            json.endObject();
-        }
-        json.endArray();
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.textField("name", name.toBytes());
+            json.field("server", gateway.responses.node.status().id().toString());
+            time(json, "completeSince", view.completeSinceMillis());
+            json.beginArray("holders");
+            for (Hold hold : view.holds()) {
+                json.beginObject();
+                json.field("fence", hold.fence());
+                json.textField("value", hold.value());
+                json.nullable("user", hold.user());
+                time(json, "start", hold.startMillis());
+                time(json, "end", hold.endMillis());
+                json.field("state", hold.state().name().toLowerCase(Locale.ROOT));
+                json.nullable("endedBy", hold.endedBy());
+                String askedBy = askedBy(hold, holder);
+                json.field("askedToStepDown", askedBy != null);
+                json.nullable("askedBy", askedBy == null || askedBy.isEmpty() ? null : askedBy);
+                ReleaseReason reported = hold.reported();
+                json.nullable(
+                        "reportedCause",
+                        reported == null ? null : reported.cause().apiName());
+                json.nullable("reportedText", reported == null ? null : reported.text());
+                json.endObject();
+            }
+            json.endArray();
+        });
     }
 
     /** Falls back to the lock's state, because a server that caught up from a snapshot has not seen the request. */

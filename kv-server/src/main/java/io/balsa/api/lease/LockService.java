@@ -158,11 +158,7 @@ public final class LockService implements Service {
     }
 
     private static void send(Exchange exchange, Holder holder, int waitersRequested) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        fields(json, holder, waitersRequested);
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> fields(json, holder, waitersRequested));
     }
 
     /**
@@ -215,24 +211,22 @@ public final class LockService implements Service {
 
     private static void listed(Exchange exchange, Query query, QueryResult result) {
         QueryResult.Locks locks = (QueryResult.Locks) result;
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.beginArray("items");
-        for (Holder holder : locks.holders()) {
-            json.beginObject();
-            fields(json, holder, ((Query.Locks) query).queueMax());
-            json.endObject();
-        }
-        json.endArray();
-        Key last = locks.last();
-        json.field("more", last != null);
-        if (last != null) {
-            json.field(
-                    "cursor",
-                    PageCursor.encode(((Query.Locks) query).range(), false, CURSOR_DISCRIMINATOR, last.toBytes()));
-        }
-        json.field("revision", locks.revision());
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.beginArray("items");
+            for (Holder holder : locks.holders()) {
+                json.beginObject();
+                fields(json, holder, ((Query.Locks) query).queueMax());
+                json.endObject();
+            }
+            json.endArray();
+            Key last = locks.last();
+            json.field("more", last != null);
+            if (last != null) {
+                json.field(
+                        "cursor",
+                        PageCursor.encode(((Query.Locks) query).range(), false, CURSOR_DISCRIMINATOR, last.toBytes()));
+            }
+            json.field("revision", locks.revision());
+        });
     }
 }

@@ -6,7 +6,6 @@ import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
@@ -156,18 +155,16 @@ public final class StepDownService implements Service {
         }
 
         private void send(boolean hasEnded, @Nullable Holder successor) {
-            JsonBuffer json = exchange.response().json();
-            json.beginObject();
-            json.textField("name", request.name().toBytes());
-            json.field("fence", request.fence());
-            json.field("ended", hasEnded);
-            if (successor != null) {
-                json.beginObject("successor");
-                LockService.fields(json, successor, 0);
-                json.endObject();
-            }
-            json.endObject();
-            exchange.response().send(hasEnded ? 200 : 202, json);
+            exchange.response().sendObject(hasEnded ? 200 : 202, json -> {
+                json.textField("name", request.name().toBytes());
+                json.field("fence", request.fence());
+                json.field("ended", hasEnded);
+                if (successor != null) {
+                    json.beginObject("successor");
+                    LockService.fields(json, successor, 0);
+                    json.endObject();
+                }
+            });
         }
     }
 }
