@@ -22,9 +22,11 @@ import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** {@code /v1/cluster/elections}: the election history, merged from all reachable servers. */
 public final class ElectionService implements Service {
@@ -113,40 +115,32 @@ public final class ElectionService implements Service {
             throw new Refused(
                     Problem.busy("too many election history requests are in flight", IN_FLIGHT_MAX, inFlight));
         }
-        List<NodeId> others = status.members().stream()
-                .map(NodeStatus.Member::id)
-                .filter(id -> !local && !id.equals(status.id()))
-                .toList();
         inFlight++;
         exchange.delegate();
-        JournalCollector round = new JournalCollector(own, others.size());
-        round.queryAll(
-                journals,
-                others,
-                query,
-                () -> exchange.resume(() -> {
+        PeerRound.<ElectionJournals.Result>query(
+                local ? List.of() : PeerRound.otherMembers(status),
+                (peer, reply) -> journals.queryPeer(peer, query, reply),
+                exchange.then(results -> {
                     inFlight--;
-                    respond(exchange, status, round.elections(), round.unreachable(), content);
+                    responses.raftHeaders(exchange, status.leader(), status.term());
+                    respond(exchange, own, results, content);
                 }));
     }
 
-    private void respond(
-            Exchange exchange,
-            NodeStatus status,
-            List<Election> known,
-            Map<NodeId, String> unreachable,
-            Content content) {
-        responses.raftHeaders(exchange, status.leader(), status.term());
+    private static void respond(
+            Exchange exchange, List<Election> own, Map<NodeId, ElectionJournals.Result> results, Content content) {
+        List<Election> known = new ArrayList<>(own);
+        Map<NodeId, String> unreachable = new TreeMap<>();
+        results.forEach((peer, result) -> {
+            if (result instanceof ElectionJournals.Result.Known journal) {
+                known.addAll(journal.elections());
+            } else if (result instanceof ElectionJournals.Result.Unreachable failure) {
+                unreachable.put(peer, failure.reason());
+            }
+        });
         exchange.response().sendObject(200, json -> {
             content.write(json, ElectionSummary.byTerm(known));
-            json.beginArray("unreachable");
-            for (Map.Entry<NodeId, String> peer : unreachable.entrySet()) {
-                json.beginObject();
-                json.field("node", peer.getKey().toString());
-                json.field("reason", peer.getValue());
-                json.endObject();
-            }
-            json.endArray();
+            PeerRound.writeUnreachable(json, unreachable);
         });
     }
 
