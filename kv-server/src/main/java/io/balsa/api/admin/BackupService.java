@@ -2,7 +2,6 @@ package io.balsa.api.admin;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
-import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
@@ -18,11 +17,9 @@ import io.balsa.http.ResponseStream;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.metrics.SnapshotMeters;
 import io.balsa.node.Consistency;
-import io.balsa.node.ReadResult;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -60,20 +57,11 @@ public final class BackupService implements Service {
         exchange.delegate();
         boolean isLastResort = responses.mayHoldLastCopy();
         // Check the permission again: authentication may have been turned on since the request was admitted.
-        gateway.node(exchange)
-                .read(
-                        new Query.CheckPermission(Role.ClusterPermission.BACKUP),
-                        isLastResort ? Consistency.STALE : Consistency.LINEARIZABLE,
-                        CommonParameters.timeoutMillis(exchange.parameters()),
-                        exchange.then(result -> {
-                            if (result instanceof ReadResult.Refused refused) {
-                                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-                            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
-                                responses.denied(exchange, denied.authenticated());
-                            } else {
-                                await(exchange, routes, isLastResort);
-                            }
-                        }));
+        gateway.readFirst(
+                exchange,
+                new Query.CheckPermission(Role.ClusterPermission.BACKUP),
+                isLastResort ? Consistency.STALE : Consistency.LINEARIZABLE,
+                permitted -> await(exchange, routes, isLastResort));
     }
 
     private void await(Exchange exchange, Routes routes, boolean isLastResort) {

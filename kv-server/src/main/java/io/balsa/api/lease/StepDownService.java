@@ -21,7 +21,6 @@ import io.balsa.kv.Role;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/step-down}: asks a lock's holder to give way, and waits for its successor. */
@@ -57,26 +56,15 @@ public final class StepDownService implements Service {
         }
         exchange.delegate();
         exchange.pausePipeline();
-        read(exchange, new Query.Lock(request.name(), 1), lock -> checkFirst(exchange, request, lock, write));
+        gateway.readFirst(
+                exchange,
+                new Query.Lock(request.name(), 1),
+                Consistency.LINEARIZABLE,
+                lock -> checkFirst(exchange, request, lock, write));
     }
 
     private boolean isVersionActive() {
         return gateway.responses.node.status().membership().commandVersion() >= CommandVersions.STEP_DOWN;
-    }
-
-    /** Reads as the caller. If the read is rejected or denied, sends that error instead of calling {@code next}. */
-    private void read(Exchange exchange, Query query, Consumer<ReadResult.Served> next) {
-        Consumer<ReadResult> reply = exchange.then(result -> {
-            if (result instanceof ReadResult.Refused refused) {
-                gateway.responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
-                gateway.responses.denied(exchange, denied.authenticated());
-            } else {
-                next.accept((ReadResult.Served) result);
-            }
-        });
-        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
-        gateway.node(exchange).read(query, Consistency.LINEARIZABLE, timeoutMillis, reply);
     }
 
     /** Proposing the cluster's first request rules out a downgrade, so one that is bound to fail is refused here. */
@@ -91,7 +79,11 @@ public final class StepDownService implements Service {
             write.run();
         } else if (objection == null) {
             // This query needs the same permissions on the holder's lease as the request.
-            read(exchange, new Query.QueueEntry(request.fence()), permitted -> write.run());
+            gateway.readFirst(
+                    exchange,
+                    new Query.QueueEntry(request.fence()),
+                    Consistency.LINEARIZABLE,
+                    permitted -> write.run());
         } else {
             responses.raftHeaders(exchange, served.leader(), served.term());
             responses.revisionHeader(exchange, served.result().revision());

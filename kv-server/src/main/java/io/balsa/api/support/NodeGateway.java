@@ -7,10 +7,12 @@ import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
 import java.nio.ByteBuffer;
@@ -67,6 +69,20 @@ public final class NodeGateway {
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         exchange.delegate();
         node(exchange).read(query, consistency, timeoutMillis, new ReadResponder(this, exchange, query, sink));
+    }
+
+    /** Reads as the caller before another step. If the read is rejected or denied, sends that error instead of calling {@code next}. */
+    public void readFirst(Exchange exchange, Query query, Consistency consistency, Consumer<ReadResult.Served> next) {
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        node(exchange).read(query, consistency, timeoutMillis, exchange.then(result -> {
+            if (result instanceof ReadResult.Refused refused) {
+                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
+                responses.denied(exchange, denied.authenticated());
+            } else {
+                next.accept((ReadResult.Served) result);
+            }
+        }));
     }
 
     /** Returns the node with the caller's permissions. It forwards to the leader if the request asks for that. */

@@ -53,7 +53,7 @@ public final class AuthService implements Service {
                         call, "off", new AccessCommand.SetAuthEnabled(false, Credential.ANONYMOUS), Map.of()));
         handlers.unary(
                 Methods.AUTH_STATUS,
-                (request, call) -> whenCurrent(
+                (request, call) -> node.whenCurrent(
                         call,
                         () -> call.reply(AuthStatusResponse.newBuilder()
                                 .setHeader(calls.header())
@@ -75,17 +75,6 @@ public final class AuthService implements Service {
                     call,
                     new AccessEdit.EnableWithoutOperator(epoch),
                     Map.of(Result.NO_SUCH_USER, Errors.NO_ROOT_USER, Result.NO_SUCH_ROLE, Errors.NO_ROOT_ROLE));
-        });
-    }
-
-    /** Waits until this server has applied all committed changes to users and tokens. */
-    private void whenCurrent(Call<?> call, Runnable next) {
-        node.awaitQuorum(call, refusal -> {
-            if (refusal == null) {
-                next.run();
-            } else {
-                call.fail(refusal);
-            }
         });
     }
 

@@ -35,13 +35,7 @@ public final class ClusterService implements Service {
             urls.whenKnown().onComplete(result -> known.accept(result.succeeded()));
         };
         if (request.getLinearizable()) {
-            node.awaitQuorum(call, refusal -> {
-                if (refusal == null) {
-                    respond.run();
-                } else {
-                    call.fail(refusal);
-                }
-            });
+            node.whenCurrent(call, respond);
         } else {
             respond.run();
         }

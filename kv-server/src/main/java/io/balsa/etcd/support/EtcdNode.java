@@ -183,6 +183,17 @@ public final class EtcdNode {
                 result -> next.accept(result instanceof ReadResult.Refused refused ? error(refused.reason()) : null));
     }
 
+    /** Runs {@code next} once this server has applied all committed changes, or fails the call if no majority is reached. */
+    public void whenCurrent(Call<?> call, Runnable next) {
+        awaitQuorum(call, refusal -> {
+            if (refusal == null) {
+                next.run();
+            } else {
+                call.fail(refusal);
+            }
+        });
+    }
+
     /**
      * Turns history on if necessary, and reads the current revision linearizably, retrying until it succeeds. It needs
      * no credentials.
