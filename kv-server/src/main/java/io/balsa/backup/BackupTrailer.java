@@ -1,8 +1,8 @@
 package io.balsa.backup;
 
+import io.balsa.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * What {@code etcdctl snapshot save} requires at the end of a file: zeros up to a multiple of 512 bytes, and the SHA-256 digest of
@@ -14,17 +14,8 @@ public final class BackupTrailer {
 
     static final int BYTES_MAX = BLOCK_BYTES - 1 + DIGEST_BYTES;
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = Sha256.newDigest();
     private long size;
-
-    /** Creates the trailer of a file that is still empty. */
-    public BackupTrailer() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError(impossible);
-        }
-    }
 
     /** Adds the next bytes of the backup, without consuming them. */
     public void add(ByteBuffer bytes) {

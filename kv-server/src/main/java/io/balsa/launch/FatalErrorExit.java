@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.balsa.logging.LogQueue;
+import io.balsa.platform.Daemons;
 import io.balsa.platform.ProgramFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -57,9 +58,7 @@ final class FatalErrorExit {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {
             logging.addTurboFilter(exit.new LoggedErrors());
         }
-        Thread watchdog = new Thread(() -> new MemoryWatchdog(exit).run(), "balsa-memory");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        Daemons.start("balsa-memory", () -> new MemoryWatchdog(exit).run());
     }
 
     /** @param isUnexpected false for debug output, in which libraries report the optional classes that they lack */

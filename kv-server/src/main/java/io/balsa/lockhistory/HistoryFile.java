@@ -1,5 +1,6 @@
 package io.balsa.lockhistory;
 
+import io.balsa.platform.Daemons;
 import io.balsa.platform.FileModes;
 import io.balsa.platform.Renames;
 import java.io.IOException;
@@ -25,11 +26,8 @@ public final class HistoryFile implements AutoCloseable {
     private final LockHistory history;
     private final LongSupplier lastApplied;
     private final Consumer<String> warnings;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread writer = new Thread(task, "balsa-lock-history");
-        writer.setDaemon(true);
-        return writer;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("balsa-lock-history"));
 
     // Confined to the thread.
     private long savedChanges;

@@ -1,4 +1,7 @@
-/** The differences between operating systems. Other packages ask {@link Platform} for a capability, and never for a name. */
+/**
+ * Services of the JVM and the operating system, and the differences between operating systems. Other packages ask {@link Platform} for
+ * a capability, and never for a name.
+ */
 @NullMarked
 package io.balsa.platform;
 

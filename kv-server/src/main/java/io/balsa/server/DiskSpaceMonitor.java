@@ -3,6 +3,7 @@ package io.balsa.server;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceStatus;
 import io.balsa.node.StorageException;
+import io.balsa.platform.Daemons;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.DiskSpace;
 import java.util.concurrent.Executors;
@@ -24,11 +25,8 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
     private final NodeId self;
     private final DiskSpace space;
     private final SpaceStatus otherVoters;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "balsa-space");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("balsa-space"));
     private boolean measurementFailed;
     private volatile @Nullable SpaceAlarm latestAlarm;
 

@@ -4,6 +4,7 @@ import io.balsa.journal.Election;
 import io.balsa.journal.ElectionCodec;
 import io.balsa.journal.ElectionJournal;
 import io.balsa.node.StorageException;
+import io.balsa.platform.Daemons;
 import io.balsa.platform.Platform;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Corruption;
@@ -50,7 +51,7 @@ public final class LmdbJournal implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(PENDING_MAX),
-            LmdbJournal::newThread,
+            Daemons.named("balsa-journal"),
             new ThreadPoolExecutor.DiscardOldestPolicy());
     private volatile boolean failed;
 
@@ -65,12 +66,6 @@ public final class LmdbJournal implements AutoCloseable {
                 loaded.add(read(cursor.val()));
             }
         }
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "balsa-journal");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

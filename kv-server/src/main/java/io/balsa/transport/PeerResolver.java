@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import io.balsa.client.internal.net.HostResolver;
+import io.balsa.platform.Daemons;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
@@ -63,9 +64,7 @@ public final class PeerResolver {
             }
         };
         try {
-            Thread thread = new Thread(lookup, "resolve-" + host);
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("resolve-" + host, lookup);
         } catch (OutOfMemoryError threadLimit) {
             address.completeExceptionally(threadLimit);
         }

@@ -1,9 +1,8 @@
 package io.balsa.admission.auth;
 
 import io.balsa.kv.Credential;
+import io.balsa.platform.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -35,12 +34,7 @@ public final class Tokens {
 
     /** Returns the hashed form under which the state stores a token. */
     public static Credential credential(String token) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return Credential.ofToken(digest.digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError("every Java platform has SHA-256", impossible);
-        }
+        return Credential.ofToken(Sha256.newDigest().digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the id by which a token is listed and deleted. */

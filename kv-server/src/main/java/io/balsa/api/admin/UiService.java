@@ -8,11 +8,10 @@ import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
+import io.balsa.platform.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -113,11 +112,11 @@ public final class UiService implements Service {
                 return null;
             }
             byte[] content = stream.readAllBytes();
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
+            byte[] hash = Sha256.newDigest().digest(content);
             String tag = '"' + HexFormat.of().formatHex(hash, 0, 12) + '"';
             CharSequence type = Objects.requireNonNull(TYPES.get(name.substring(name.lastIndexOf('.') + 1)));
             return new File(tag, type, ByteBuffer.wrap(content));
-        } catch (IOException | NoSuchAlgorithmException impossible) {
+        } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
     }

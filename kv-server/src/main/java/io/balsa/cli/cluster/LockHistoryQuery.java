@@ -4,6 +4,7 @@ import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.Consistency;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.json.JsonObject;
+import io.balsa.platform.Daemons;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,10 +62,8 @@ public final class LockHistoryQuery {
         BlockingQueue<Response> arriving = new LinkedBlockingQueue<>();
         try (ServerQuery query = new ServerQuery(options)) {
             for (String url : options.endpoints()) {
-                Thread thread = new Thread(
-                        () -> arriving.add(query.get(Survey.normalize(url), target, "completeSince")), "query " + url);
-                thread.setDaemon(true);
-                thread.start();
+                Daemons.start(
+                        "query " + url, () -> arriving.add(query.get(Survey.normalize(url), target, "completeSince")));
             }
             List<Response> responses = new ArrayList<>();
             long waitNanos = options.timeout().toNanos();

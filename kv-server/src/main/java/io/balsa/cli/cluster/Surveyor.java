@@ -5,6 +5,7 @@ import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.health.ClusterHealth;
 import io.balsa.json.JsonObject;
+import io.balsa.platform.Daemons;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -179,9 +180,7 @@ public final class Surveyor implements AutoCloseable {
 
             record(url, query.timedOut(), query.timedOut());
             running++;
-            Thread thread = new Thread(() -> visit(url), "survey " + url);
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("survey " + url, () -> visit(url));
         }
 
         private void visit(String url) {

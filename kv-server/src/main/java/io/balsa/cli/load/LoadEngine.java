@@ -1,5 +1,6 @@
 package io.balsa.cli.load;
 
+import io.balsa.platform.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,14 +47,8 @@ public final class LoadEngine {
     private final Schedule schedule;
     private final List<Client> clients;
     private final AtomicLong scheduled = new AtomicLong();
-    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-                Thread thread = new Thread(task, "load-timer");
-                thread.setDaemon(true);
-                return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService timer =
+            new ScheduledThreadPoolExecutor(1, Daemons.named("load-timer"), new ThreadPoolExecutor.DiscardPolicy());
     private final long startNanos = System.nanoTime();
     private volatile long lengthNanos;
 

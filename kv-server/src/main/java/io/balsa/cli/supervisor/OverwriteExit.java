@@ -1,6 +1,7 @@
 package io.balsa.cli.supervisor;
 
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.platform.Daemons;
 import io.balsa.platform.ProgramFiles;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +17,7 @@ public final class OverwriteExit implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     public void start(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {
-        Thread thread = new Thread(() -> watch(files, messages, isProgramRunning), "balsa-files");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("balsa-files", () -> watch(files, messages, isProgramRunning));
     }
 
     private void watch(ProgramFiles files, Messages messages, BooleanSupplier isProgramRunning) {

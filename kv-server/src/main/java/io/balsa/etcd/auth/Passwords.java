@@ -5,6 +5,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Password;
+import io.balsa.platform.Daemons;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -86,12 +87,8 @@ public final class Passwords {
     /** Leaves half of the processors to the rest of the server. */
     private static Executor newThreads() {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread hashing = new Thread(task, "passwords");
-                    hashing.setDaemon(true);
-                    return hashing;
-                });
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("passwords"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -1,10 +1,9 @@
 package io.balsa.etcd.support;
 
+import io.balsa.platform.Sha256;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -42,11 +41,7 @@ public final class ClusterIds {
 
     /** Hashes a name to a positive ID, because some clients read etcd's unsigned IDs as signed numbers. */
     private static long hash(String name) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            return Math.max(1, ByteBuffer.wrap(digest).getLong() >>> 1);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError("every Java platform has SHA-256", impossible);
-        }
+        byte[] digest = Sha256.newDigest().digest(name.getBytes(StandardCharsets.UTF_8));
+        return Math.max(1, ByteBuffer.wrap(digest).getLong() >>> 1);
     }
 }

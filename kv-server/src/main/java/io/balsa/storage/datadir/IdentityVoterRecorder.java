@@ -2,6 +2,7 @@ package io.balsa.storage.datadir;
 
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
+import io.balsa.platform.Daemons;
 import io.balsa.raft.Membership;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,14 +29,8 @@ public final class IdentityVoterRecorder implements VoterRecorder {
     public void recordVoters(Membership membership) {
         awaitRecorded(); // Keep the writes in order, so that the latest membership wins.
         if (directory.needsRecording(membership)) {
-            writing = CompletableFuture.runAsync(() -> write(membership), IdentityVoterRecorder::start);
+            writing = CompletableFuture.runAsync(() -> write(membership), task -> Daemons.start("balsa-voters", task));
         }
-    }
-
-    private static void start(Runnable task) {
-        Thread thread = new Thread(task, "balsa-voters");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private void write(Membership membership) {

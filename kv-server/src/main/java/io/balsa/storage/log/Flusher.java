@@ -1,5 +1,6 @@
 package io.balsa.storage.log;
 
+import io.balsa.platform.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -23,11 +24,7 @@ final class Flusher implements AutoCloseable {
      */
     private static final int FLUSHES_AFTER_STALL = 1_000;
 
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread created = new Thread(task, "balsa-flusher");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("balsa-flusher"));
 
     private final FlushMode mode;
     private final LongSupplier nanoClock;

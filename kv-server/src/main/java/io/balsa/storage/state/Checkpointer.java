@@ -1,6 +1,7 @@
 package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.Daemons;
 import io.balsa.platform.Platform;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.FileBlocks;
@@ -58,7 +59,9 @@ final class Checkpointer {
     private final CheckpointWriter writer;
     private final CheckpointObserver observer;
     private final PagePreallocator preallocator;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Checkpointer::newThread);
+    /** A halting server need not wait for this thread, because transactions are atomic. */
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("balsa-checkpointer"));
+
     private final MemTable noChanges = new MemTable();
     private final long tableBytes;
     private final PageReclaimer reclaimer;
@@ -109,12 +112,6 @@ final class Checkpointer {
         this.preallocator = PagePreallocator.open(file, usedBytes);
         this.spareBytes = diskSpace().spareBytes(writer.garbageBytes());
         this.changesMax = space().changesMax(keyListBytes, env.stat().pageSize);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "balsa-checkpointer");
-        thread.setDaemon(true); // A halting server need not wait for it, because transactions are atomic.
-        return thread;
     }
 
     /**

@@ -1,8 +1,7 @@
 package io.balsa.storage.state;
 
+import io.balsa.platform.Sha256;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +58,7 @@ final class KeyNode {
         byte[] childHead = ByteBuffer.allocate(CHILD_HEAD_BYTES)
                 .put(StateLayout.LOCAL)
                 .put(StateLayout.CHILD_NODES)
-                .put(sha256(childLink))
+                .put(Sha256.newDigest().digest(childLink))
                 .array();
         return new KeyNode(this, childLink, childHead, key(childLink));
     }
@@ -109,13 +108,5 @@ final class KeyNode {
 
     private static boolean startsWith(byte[] bytes, byte[] start) {
         return bytes.length >= start.length && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError(impossible);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.node.Snapshots;
 import io.balsa.node.StorageException;
+import io.balsa.platform.Daemons;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
@@ -118,11 +119,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
     }
 
     private static ScheduledExecutorService thread(String name) {
-        return Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true); // Do not keep a halting server's JVM alive.
-            return thread;
-        });
+        return Executors.newSingleThreadScheduledExecutor(Daemons.named(name));
     }
 
     private Runnable guarded(Runnable task) {

@@ -3,9 +3,9 @@ package io.balsa.cli.files.pull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.KeyValue;
+import io.balsa.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,12 +32,7 @@ record FileSet(String prefix, long revision, SortedMap<String, KeyValue> files) 
 
     /** Returns an ID of these writes, on which all hosts and releases must agree. */
     String id() {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        MessageDigest digest = Sha256.newDigest();
         for (KeyValue file : files.values()) {
             digest.update(file.key().bytes());
             digest.update(("\0" + file.modRevision() + "\0" + file.value().remaining() + "\0").getBytes(UTF_8));
