@@ -1,8 +1,12 @@
 package io.balsa.platform;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** Applies POSIX permissions where they exist. Elsewhere, as on Windows, a new file inherits its directory's access rules. */
 public final class FileModes {
@@ -18,5 +22,11 @@ public final class FileModes {
         return areSupported(path)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
                 : new FileAttribute<?>[0];
+    }
+
+    /** Creates a file with this mode, and opens it for writing. Fails if it exists. */
+    public static FileChannel createNew(Path file, String mode) throws IOException {
+        return FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), initial(file, mode));
     }
 }

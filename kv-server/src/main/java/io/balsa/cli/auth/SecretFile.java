@@ -3,14 +3,12 @@ package io.balsa.cli.auth;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.platform.FileModes;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 
 /** A new file that only its owner can read. It is deleted on close if nothing was written. */
 final class SecretFile implements AutoCloseable {
@@ -24,10 +22,7 @@ final class SecretFile implements AutoCloseable {
         this.name = name;
         this.path = RawArguments.file(name);
         try {
-            channel = FileChannel.open(
-                    path,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    FileModes.initial(path, "rw-------"));
+            channel = FileModes.createNew(path, "rw-------");
         } catch (FileAlreadyExistsException taken) {
             throw new IllegalArgumentException(name + " already exists; choose another file name", taken);
         } catch (IOException impossible) {
@@ -37,10 +32,7 @@ final class SecretFile implements AutoCloseable {
 
     /** Writes the secret as one line and flushes it to disk. */
     void write(String secret) throws IOException {
-        ByteBuffer bytes = StandardCharsets.US_ASCII.encode(secret + "\n");
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
+        Channels.newOutputStream(channel).write((secret + "\n").getBytes(StandardCharsets.US_ASCII));
         channel.force(true);
         isWritten = true;
     }

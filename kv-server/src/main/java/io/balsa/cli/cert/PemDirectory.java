@@ -6,14 +6,13 @@ import io.balsa.platform.FileModes;
 import io.balsa.platform.Renames;
 import io.balsa.text.FileTarget;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,7 +21,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The files {@code NAME.pem} and {@code NAME-key.pem} of one directory. A new key is readable only by its owner. */
@@ -105,14 +103,8 @@ final class PemDirectory {
         String pem = "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
         Path written = staged(file);
         Files.deleteIfExists(written); // A leftover file may have other permissions.
-        try (FileChannel out = FileChannel.open(
-                written,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                FileModes.initial(written, "rw-------"))) {
-            ByteBuffer bytes = StandardCharsets.US_ASCII.encode(pem);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
+        try (FileChannel out = FileModes.createNew(written, "rw-------")) {
+            Channels.newOutputStream(out).write(pem.getBytes(StandardCharsets.US_ASCII));
             out.force(true);
         }
         if (!FileModes.areSupported(written)) {

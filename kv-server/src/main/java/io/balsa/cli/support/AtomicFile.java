@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
 
 /** Writes a file that only its owner can read, and that gets its name only when it is complete and durable. */
 final class AtomicFile {
@@ -51,10 +50,7 @@ final class AtomicFile {
 
     private static FileChannel create(Path part, String displayName) throws IOException {
         try {
-            return FileChannel.open(
-                    part,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    FileModes.initial(part, "rw-------"));
+            return FileModes.createNew(part, "rw-------");
         } catch (NoSuchFileException missing) {
             throw new IOException("cannot create " + displayName + ": its directory does not exist", missing);
         } catch (AccessDeniedException denied) {

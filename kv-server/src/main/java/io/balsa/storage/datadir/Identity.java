@@ -12,12 +12,8 @@ import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -170,15 +166,8 @@ record Identity(
 
     /** Durably and atomically replaces {@code file} with this identity. */
     void writeTo(Path file) throws IOException {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(toJson() + "\n");
         Path draft = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
+        Directories.writeFile(draft, toJson() + "\n");
         Renames.atomically(draft, file);
         Directories.flush(file.toAbsolutePath().resolveSibling(""));
     }

@@ -4,16 +4,12 @@ import io.balsa.node.StorageException;
 import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -68,7 +64,7 @@ final class Quarantine {
         makeLinksAbsolute(draft);
         identity.writeTo(draft.resolve("identity"));
         afterStep.run();
-        write(
+        Directories.writeFile(
                 draft.resolve("reason.txt"),
                 now + " " + identity.node() + " of cluster " + identity.clusterId() + ", data directory "
                         + identity.directoryId() + "\n" + reason + "\n");
@@ -160,17 +156,6 @@ final class Quarantine {
             free = name + "-" + suffix;
         }
         return free;
-    }
-
-    private static void write(Path file, String text) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
     }
 
     /** Returns the quarantined stores in the directory, oldest first. */

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -41,10 +40,7 @@ final class PrivateFiles {
 
     /** Creates a file, without flushing it. */
     static void create(Path file, ByteBuffer content) throws IOException {
-        FileChannel channel = FileChannel.open(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                FileModes.initial(file, "rw-r-----"));
+        FileChannel channel = FileModes.createNew(file, "rw-r-----");
         try (channel) {
             while (content.hasRemaining()) {
                 channel.write(content);
