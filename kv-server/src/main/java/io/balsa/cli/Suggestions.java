@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static java.util.Map.entry;
 
+import io.balsa.cli.support.Typos;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -174,26 +175,7 @@ final class Suggestions {
     private static Optional<String> nearest(String typed, Collection<String> names) {
         int typosMax = typed.length() < LONG_WORD ? 1 : 2;
         return names.stream()
-                .filter(name -> !name.equals(typed) && typos(typed, name) <= typosMax)
-                .min(Comparator.comparingInt(name -> typos(typed, name)));
-    }
-
-    /** Counts the characters that must be inserted, deleted, replaced or swapped with a neighbor to turn a into b. */
-    private static int typos(String a, String b) {
-        int[][] edits = new int[a.length() + 1][b.length() + 1];
-        for (int i = 0; i <= a.length(); i++) {
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    edits[i][j] = i + j;
-                    continue;
-                }
-                int replaced = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                edits[i][j] = Math.min(replaced, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return edits[a.length()][b.length()];
+                .filter(name -> !name.equals(typed) && Typos.between(typed, name) <= typosMax)
+                .min(Comparator.comparingInt(name -> Typos.between(typed, name)));
     }
 }

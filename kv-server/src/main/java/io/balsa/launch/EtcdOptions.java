@@ -1,5 +1,6 @@
 package io.balsa.launch;
 
+import io.balsa.cli.support.OptionRange;
 import io.balsa.server.config.ServerConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,8 +34,8 @@ final class EtcdOptions {
         if (tokenSeconds < 1) {
             throw new IllegalArgumentException("--etcd-token-seconds must be at least 1, not " + tokenSeconds);
         }
-        if (port != null && (port < 0 || port > PORT_MAX)) {
-            throw new IllegalArgumentException("--etcd-port must be between 0 and " + PORT_MAX + ", not " + port);
+        if (port != null) {
+            OptionRange.within("--etcd-port", port, 0, PORT_MAX);
         }
         if (url != null && !url.matches("https?://[^\\s/,]{1,300}")) {
             throw new IllegalArgumentException("--advertise-etcd: '" + url

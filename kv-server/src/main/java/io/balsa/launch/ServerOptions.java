@@ -1,5 +1,7 @@
 package io.balsa.launch;
 
+import static io.balsa.cli.support.OptionRange.within;
+
 import io.balsa.cli.settings.Settings;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.health.Location;
@@ -470,13 +472,6 @@ public final class ServerOptions {
 
     private static long gib(String option, int gib) {
         return within(option, gib, 1, 65_536) << 30;
-    }
-
-    private static long within(String option, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(option + " must be between " + min + " and " + max + ", not " + value);
-        }
-        return value;
     }
 
     private static HostAndPort address(String option, String text) {

@@ -6,6 +6,7 @@ import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
+import io.balsa.cli.support.OptionRange;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClusterStatus;
@@ -88,10 +89,10 @@ public final class BenchCommand extends ClusterCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        requireInRange("--clients", clients, 1, CLIENTS_MAX);
-        requireInRange("--seconds", seconds, 1, SECONDS_MAX);
-        requireInRange("--value-bytes", valueBytes, 1, VALUE_BYTES_MAX);
-        requireInRange("--rate", rate, 0, RATE_MAX);
+        OptionRange.within("--clients", clients, 1, CLIENTS_MAX);
+        OptionRange.within("--seconds", seconds, 1, SECONDS_MAX);
+        OptionRange.within("--value-bytes", valueBytes, 1, VALUE_BYTES_MAX);
+        OptionRange.within("--rate", rate, 0, RATE_MAX);
         if (!confirmed && (clients > CLIENTS_MAX_UNCONFIRMED || seconds > SECONDS_MAX_UNCONFIRMED)) {
             throw new IllegalArgumentException("pass --yes to run with more than " + CLIENTS_MAX_UNCONFIRMED
                     + " clients or for more than " + SECONDS_MAX_UNCONFIRMED + " seconds");
@@ -111,13 +112,6 @@ public final class BenchCommand extends ClusterCommand {
             }
             boolean worked = report == null || report.anySucceeded();
             return interruption.exitCode(worked ? ExitCodes.OK : ExitCodes.NOT_APPLIED);
-        }
-    }
-
-    private static void requireInRange(String option, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(
-                    option + " must be between " + min + " and " + max + ", but was " + value);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.cli.bench;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.load.Tally;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.ClusterStatus;
@@ -67,8 +68,7 @@ record Report(
     private void print(PrintWriter out) {
         String servers = cluster == null
                 ? "the cluster"
-                : cluster.members().size()
-                        + (cluster.members().size() == 1 ? " server" : " servers")
+                : Values.count(cluster.members().size(), "server")
                         + (cluster.leader() == null ? "" : ", led by " + cluster.leader());
         out.printf(
                 Locale.ROOT,

@@ -1,5 +1,6 @@
 package io.balsa.cli.cert;
 
+import io.balsa.cli.support.OptionRange;
 import io.balsa.cli.support.RawArguments;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,8 +89,8 @@ public final class CertCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        requireInRange("--days", days);
-        requireInRange("--ca-days", authorityDays);
+        OptionRange.within("--days", days, 1, DAYS_MAX);
+        OptionRange.within("--ca-days", authorityDays, 1, DAYS_MAX);
         PemDirectory files = new PemDirectory(directory);
         X509Certificate authority = files.readCertificate(AUTHORITY);
         if (authority == null && files.hasKey(AUTHORITY)) {
@@ -115,12 +116,6 @@ public final class CertCommand implements Callable<Integer> {
                                     + " does not trust it; to renew for that cluster, pass the --dir that holds its CA");
         }
         return 0;
-    }
-
-    private static void requireInRange(String option, int number) {
-        if (number < 1 || number > DAYS_MAX) {
-            throw new IllegalArgumentException(option + " must be between 1 and " + DAYS_MAX + ", not " + number);
-        }
     }
 
     private List<Subject> wanted(PemDirectory files, boolean isNew) throws IOException {

@@ -2,6 +2,7 @@ package io.balsa.cli.doctor;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.cluster.HealthOutput;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.Table;
 import io.balsa.health.ClusterHealth;
 import io.balsa.health.Finding;
@@ -48,10 +49,7 @@ final class Diagnosis {
         table.print(out);
         HealthOutput.printFindings(out, findings);
         out.println();
-        out.println(
-                findings.isEmpty()
-                        ? "Nothing is wrong."
-                        : findings.size() == 1 ? "1 finding" : findings.size() + " findings");
+        out.println(findings.isEmpty() ? "Nothing is wrong." : Values.count(findings.size(), "finding"));
     }
 
     /** Writes the report as fields of the current JSON object. */

@@ -1,6 +1,7 @@
 package io.balsa.cli.lease;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -82,7 +83,7 @@ public final class LeaseCommand {
             LeaseInfo info = client.leaseInfo(lease);
             print(
                     "expires in " + remaining(info.remaining(), info.ttl()) + " (TTL " + seconds(info.ttl())
-                            + "), with " + keys(info.keys()),
+                            + "), with " + Values.count(info.keys(), "key"),
                     json -> describe(json, info));
             return ExitCodes.OK;
         }
@@ -193,7 +194,7 @@ public final class LeaseCommand {
         @Override
         int call(BalsaClient client, long lease) throws IOException {
             long deleted = client.endLease(lease);
-            print("revoked the lease and deleted " + keys(deleted), json -> {
+            print("revoked the lease and deleted " + Values.count(deleted, "key"), json -> {
                 json.writeNumberField("lease", lease);
                 json.writeNumberField("deleted", deleted);
             });
@@ -219,9 +220,5 @@ public final class LeaseCommand {
     /** Formats a remaining time. It is capped, because the servers' lease clock advances in steps and can exceed the TTL. */
     static String remaining(Duration remaining, Duration ttl) {
         return seconds(remaining.compareTo(ttl) > 0 ? ttl : remaining);
-    }
-
-    private static String keys(long count) {
-        return count + (count == 1 ? " key" : " keys");
     }
 }

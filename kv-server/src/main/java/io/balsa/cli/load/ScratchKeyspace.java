@@ -1,5 +1,6 @@
 package io.balsa.cli.load;
 
+import io.balsa.cli.plan.Values;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
@@ -68,7 +69,7 @@ public final class ScratchKeyspace {
         if (keys > 0 || lock.isPresent()) {
             throw new IllegalStateException("this cluster is in use: it has "
                     + (keys > 0
-                            ? keys + (keys == 1 ? " key" : " keys")
+                            ? Values.count(keys, "key")
                             : "the lock " + lock.get().name())
                     + ". Pass --yes to run anyway; the command writes only keys under " + prefix);
         }

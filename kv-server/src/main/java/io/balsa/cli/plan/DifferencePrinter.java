@@ -2,6 +2,7 @@ package io.balsa.cli.plan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,6 +76,6 @@ public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly)
             return List.of();
         }
         String text = Values.text(entry);
-        return text == null ? List.of(Values.binary(entry)) : List.of(text.split("\n", -1));
+        return text == null ? List.of(Table.binary(entry)) : List.of(text.split("\n", -1));
     }
 }

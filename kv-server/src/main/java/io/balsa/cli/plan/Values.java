@@ -1,9 +1,7 @@
 package io.balsa.cli.plan;
 
-import io.balsa.cli.support.Table;
 import io.balsa.client.KeyValue;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import io.balsa.client.internal.support.Utf8;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +11,7 @@ public final class Values {
 
     /** Returns the value as text, or null if it is not valid UTF-8. */
     public static @Nullable String text(KeyValue entry) {
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(entry.value()).toString();
-        } catch (CharacterCodingException binary) {
-            return null;
-        }
-    }
-
-    /** Describes a binary value by its size and first bytes. */
-    public static String binary(KeyValue entry) {
-        return Table.binary(entry);
+        return Utf8.isValid(entry.valueBytes()) ? entry.valueText() : null;
     }
 
     /** Escapes control characters other than tabs, and invisible ones, which could hide a difference. */

@@ -1,11 +1,14 @@
 package io.balsa.cli.settings;
 
+import io.balsa.cli.support.Typos;
 import io.balsa.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -96,33 +99,7 @@ final class SettingsFile {
     }
 
     static String closest(String wrong, Collection<String> known) {
-        String closest = "";
-        int least = Integer.MAX_VALUE;
-        for (String candidate : known) {
-            int distance = distance(wrong.toLowerCase(Locale.ROOT).replace('_', '-'), candidate);
-            if (distance < least) {
-                least = distance;
-                closest = candidate;
-            }
-        }
-        return closest;
-    }
-
-    /** Returns the Levenshtein distance between two strings. */
-    private static int distance(String from, String to) {
-        int[] row = new int[to.length() + 1];
-        for (int j = 0; j <= to.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= from.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int changed = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(changed, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[to.length()];
+        String typed = wrong.toLowerCase(Locale.ROOT).replace('_', '-');
+        return Collections.min(known, Comparator.comparingInt(name -> Typos.between(typed, name)));
     }
 }

@@ -9,7 +9,6 @@ import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -91,17 +90,11 @@ public final class Json {
     public static void keyValue(JsonGenerator json, KeyValue found, boolean withValue) throws IOException {
         key(json, found.key().bytes());
         if (withValue) {
-            try {
-                String text = StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(found.value())
-                        .toString();
-                json.writeStringField("value", text);
-                json.writeStringField("encoding", "utf8");
-            } catch (CharacterCodingException notText) {
-                json.writeStringField("value", Base64.getEncoder().encodeToString(found.valueBytes()));
-                json.writeStringField("encoding", "base64");
-            }
+            byte[] value = found.valueBytes();
+            boolean isText = Utf8.isValid(value);
+            json.writeStringField(
+                    "value", isText ? found.valueText() : Base64.getEncoder().encodeToString(value));
+            json.writeStringField("encoding", isText ? "utf8" : "base64");
         }
         json.writeNumberField("version", found.version());
         json.writeNumberField("createRevision", found.createRevision());

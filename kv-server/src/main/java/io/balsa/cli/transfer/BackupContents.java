@@ -1,6 +1,7 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.plan.Values;
 import io.balsa.kv.Key;
 import io.balsa.kv.machine.StateRecords;
 import java.io.IOException;
@@ -45,7 +46,7 @@ public final class BackupContents {
     /** Returns the number of keys and the revision as a sentence. */
     public String describe() {
         return sortFailure == null
-                ? "It has " + keys + (keys == 1 ? " key" : " keys") + " at revision " + revision + "."
+                ? "It has " + Values.count(keys, "key") + " at revision " + revision + "."
                 : "It has revision " + revision + ". Its keys were not counted: " + sortFailure.getMessage();
     }
 

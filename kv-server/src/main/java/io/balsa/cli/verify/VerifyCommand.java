@@ -6,6 +6,7 @@ import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.OptionRange;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
@@ -117,9 +118,9 @@ public final class VerifyCommand extends ClusterCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        requireInRange("--seconds", seconds, SECONDS_MAX);
-        requireInRange("--clients", clients, CLIENTS_MAX);
-        requireInRange("--rate", rate, RATE_MAX);
+        OptionRange.within("--seconds", seconds, 1, SECONDS_MAX);
+        OptionRange.within("--clients", clients, 1, CLIENTS_MAX);
+        OptionRange.within("--rate", rate, 1, RATE_MAX);
         if ((long) rate * seconds > Keys.OPERATIONS_MAX) {
             throw new IllegalArgumentException(
                     "--rate multiplied by --seconds must not exceed " + Keys.OPERATIONS_MAX + " operations");
@@ -153,12 +154,6 @@ public final class VerifyCommand extends ClusterCommand {
                 keyspace.remove(workload.progress().hasUnknown()).ifPresent(this::report);
             }
             return interruption.isInterrupted() ? interruption.exitCode(0) : checkAndReport(workload, faults, wanted);
-        }
-    }
-
-    private static void requireInRange(String option, int value, int max) {
-        if (value < 1 || value > max) {
-            throw new IllegalArgumentException(option + " must be between 1 and " + max + ", not " + value);
         }
     }
 
