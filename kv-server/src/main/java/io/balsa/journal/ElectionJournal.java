@@ -41,7 +41,7 @@ public final class ElectionJournal {
     private static final long UNKNOWN = -1;
 
     /** An election record that may still change. */
-    private static final class Draft {
+    private final class Draft {
         final long number;
         final long term;
         final int attempts;
@@ -65,23 +65,16 @@ public final class ElectionJournal {
         @Nullable
         Handover handover;
 
-        Draft(
-                long number,
-                long term,
-                int attempts,
-                long atMillis,
-                long startNanos,
-                @Nullable NodeId previousLeader,
-                long previousTerm,
-                long heartbeatAgeNanos) {
-            this.number = number;
+        Draft(long term, @Nullable Election previousAttempt) {
             this.term = term;
-            this.attempts = attempts;
-            this.atMillis = atMillis;
-            this.startNanos = startNanos;
-            this.previousLeader = previousLeader;
-            this.previousTerm = previousTerm;
-            this.heartbeatAgeNanos = heartbeatAgeNanos;
+            number = previousAttempt == null ? nextNumber++ : previousAttempt.number();
+            attempts = previousAttempt == null ? 0 : previousAttempt.attempts() + 1;
+            startNanos = nanoClock.getAsLong();
+            atMillis = wallMillis.getAsLong();
+            previousLeader = ElectionJournal.this.leader;
+            previousTerm = leaderTerm;
+            boolean mayKnowAge = hadLeaderContact && !self.equals(previousLeader);
+            heartbeatAgeNanos = mayKnowAge ? startNanos - leaderContactNanos : UNKNOWN;
         }
     }
 
@@ -346,7 +339,7 @@ public final class ElectionJournal {
         Election last = last();
         boolean isRetry = last != null && last.term() == term && last.leader() == null;
         Election previousAttempt = isRetry ? completed.remove(completed.size() - 1) : null;
-        Draft started = newDraft(term, previousAttempt, nanoClock.getAsLong());
+        Draft started = new Draft(term, previousAttempt);
         draft = started;
         if (self.equals(leader) && term == leaderTerm + 1 && started.startNanos - handoverNanos <= idleTimeoutNanos) {
             started.handover = handover;
@@ -370,19 +363,6 @@ public final class ElectionJournal {
 
     private static void copyVotes(Election past, Draft started) {
         past.votes().stream().filter(vote -> !vote.preVote()).forEach(vote -> add(started.votes, vote));
-    }
-
-    private Draft newDraft(long term, @Nullable Election previousAttempt, long now) {
-        boolean mayKnowAge = hadLeaderContact && !self.equals(leader);
-        return new Draft(
-                previousAttempt == null ? nextNumber++ : previousAttempt.number(),
-                term,
-                previousAttempt == null ? 0 : previousAttempt.attempts() + 1,
-                wallMillis.getAsLong(),
-                now,
-                leader,
-                leaderTerm,
-                mayKnowAge ? now - leaderContactNanos : UNKNOWN);
     }
 
     private void leaderFound(NodeId newLeader, long term) {

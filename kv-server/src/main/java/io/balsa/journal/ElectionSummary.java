@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,12 +214,8 @@ public record ElectionSummary(
             return handover != null && handover.target().equals(leader) ? " because " + handover.describe() : "";
         }
 
-        private interface Millis {
-            long of(Election election);
-        }
-
-        private long stall(Millis millis) {
-            return millis.of(deposed == null ? best : deposed);
+        private long stall(ToLongFunction<Election> millis) {
+            return millis.applyAsLong(deposed == null ? best : deposed);
         }
 
         private boolean isRestarted() {

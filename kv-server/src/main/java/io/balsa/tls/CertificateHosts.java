@@ -2,11 +2,10 @@ package io.balsa.tls;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The hosts for which clients accept a server's certificate (RFC 6125).
@@ -19,26 +18,11 @@ public record CertificateHosts(List<String> names, List<String> addresses) {
     private static final int IP_ADDRESS = 7;
 
     static CertificateHosts of(X509Certificate certificate) {
-        List<String> names = alternativeNames(certificate, DNS_NAME);
+        List<String> names = PeerCertificate.alternativeNames(certificate, Set.of(DNS_NAME));
         // Without a DNS name, the JDK and curl fall back to the common name.
         return new CertificateHosts(
                 names.isEmpty() ? PeerCertificate.commonNames(certificate) : names,
-                alternativeNames(certificate, IP_ADDRESS));
-    }
-
-    private static List<String> alternativeNames(X509Certificate certificate, int type) {
-        List<String> names = new ArrayList<>();
-        try {
-            Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-            for (List<?> name : all == null ? List.<List<?>>of() : all) {
-                if (name.get(0).equals(type)) {
-                    names.add(String.valueOf(name.get(1)));
-                }
-            }
-        } catch (CertificateParsingException malformed) {
-            // Clients cannot use such names either.
-        }
-        return names;
+                PeerCertificate.alternativeNames(certificate, Set.of(IP_ADDRESS)));
     }
 
     /** Returns whether the certificate is valid for the host of a URL. Nothing is looked up in DNS. */

@@ -31,17 +31,23 @@ public record PeerCertificate(List<String> names) {
 
     static PeerCertificate of(X509Certificate certificate) {
         Set<String> names = new LinkedHashSet<>(commonNames(certificate));
+        names.addAll(alternativeNames(certificate, STRING_NAME_TYPES));
+        return new PeerCertificate(new ArrayList<>(names));
+    }
+
+    static List<String> alternativeNames(X509Certificate certificate, Set<Integer> types) {
+        List<String> names = new ArrayList<>();
         try {
-            Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
-            for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
-                if (STRING_NAME_TYPES.contains(alternative.get(0))) {
-                    names.add(String.valueOf(alternative.get(1)));
+            Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+            for (List<?> name : all == null ? List.<List<?>>of() : all) {
+                if (types.contains(name.get(0))) {
+                    names.add(String.valueOf(name.get(1)));
                 }
             }
         } catch (CertificateParsingException malformed) {
-            // Use the names that could be parsed.
+            // Clients cannot use such names either.
         }
-        return new PeerCertificate(new ArrayList<>(names));
+        return names;
     }
 
     static List<String> commonNames(X509Certificate certificate) {

@@ -135,7 +135,6 @@ final class Acceptor {
             return reason;
         }
         handshaking.remove(connection);
-        counters.accepts.increment();
         AcceptedConnection replaced = established.put(hello.from(), connection);
         if (replaced != null) {
             replaced.close();

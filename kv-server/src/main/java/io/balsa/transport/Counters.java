@@ -11,7 +11,6 @@ final class Counters {
     final LongAdder messagesDropped = new LongAdder();
     final LongAdder connects = new LongAdder();
     final LongAdder connectFailures = new LongAdder();
-    final LongAdder accepts = new LongAdder();
     final LongAdder refusals = new LongAdder();
     final LongAdder malformedFrames = new LongAdder();
     final LongAdder losses = new LongAdder();
@@ -25,7 +24,6 @@ final class Counters {
                 messagesDropped.sum(),
                 connects.sum(),
                 connectFailures.sum(),
-                accepts.sum(),
                 refusals.sum(),
                 malformedFrames.sum(),
                 losses.sum(),

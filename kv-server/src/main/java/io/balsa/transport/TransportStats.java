@@ -8,7 +8,6 @@ package io.balsa.transport;
  * @param messagesDropped messages not sent because the peer was disconnected or its queue was full
  * @param connects outbound connections that completed the handshake
  * @param connectFailures outbound connection attempts that failed or were rejected
- * @param accepts inbound connections that completed the handshake
  * @param refusals inbound connections rejected for an unacceptable or late hello, or because there were too many
  * @param malformedFrames connections closed because of malformed data
  * @param losses established connections that were lost, in either direction
@@ -23,7 +22,6 @@ public record TransportStats(
         long messagesDropped,
         long connects,
         long connectFailures,
-        long accepts,
         long refusals,
         long malformedFrames,
         long losses,
