@@ -1,10 +1,6 @@
 package io.balsa.audit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import io.balsa.json.JsonLine;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +23,6 @@ public record AuditEntry(
         @Nullable String target,
         int status,
         @Nullable String problem) {
-    private static final JsonFactory JSON = new JsonFactory();
 
     /** Returns an entry for an action that the server took on its own, without a client request. */
     public static AuditEntry ofServer(String operation, String target) {
@@ -41,9 +36,7 @@ public record AuditEntry(
 
     /** Returns the entry as one line of JSON, without a newline. */
     String toJson(String server) {
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(line)) {
-            json.writeStartObject();
+        return JsonLine.of(json -> {
             json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
             json.writeStringField("server", server);
             json.writeStringField("who", principal);
@@ -52,10 +45,6 @@ public record AuditEntry(
             json.writeStringField("on", target);
             json.writeNumberField("status", status);
             json.writeStringField("problem", problem);
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return line.toString();
+        });
     }
 }

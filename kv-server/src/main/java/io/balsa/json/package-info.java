@@ -1,4 +1,4 @@
-/** Reading of JSON objects, and JSON error messages, shared by the HTTP API and the command line. */
+/** Reading and writing of JSON objects, and JSON error messages, shared by the server and the command line. */
 @NullMarked
 package io.balsa.json;
 

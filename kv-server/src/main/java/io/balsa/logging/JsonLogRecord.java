@@ -2,26 +2,19 @@ package io.balsa.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import io.balsa.json.JsonLine;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
 /** A log record as one line of JSON. */
 public final class JsonLogRecord {
-    private static final JsonFactory JSON = new JsonFactory();
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
 
     private JsonLogRecord() {}
 
     public static String of(ILoggingEvent event) {
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(line)) {
-            json.writeStartObject();
+        String line = JsonLine.of(json -> {
             json.writeStringField("time", TIME.format(event.getInstant()));
             json.writeStringField("level", event.getLevel().toString());
             json.writeStringField("thread", event.getThreadName());
@@ -30,10 +23,7 @@ public final class JsonLogRecord {
             if (event.getThrowableProxy() != null) {
                 json.writeStringField("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return line.append('\n').toString();
+        });
+        return line + "\n";
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.cli.etcd;
 
-import io.balsa.cli.support.Json;
+import io.balsa.json.JsonLine;
 import io.balsa.json.JsonObject;
 import java.io.IOException;
 import java.util.Arrays;
@@ -73,7 +73,7 @@ public final class EtcdApi {
         }
     }
 
-    private static Json.Members putRequest(EtcdKey key) {
+    private static JsonLine.Members putRequest(EtcdKey key) {
         return json -> {
             json.writeBinaryField("key", key.key());
             json.writeBinaryField("value", key.value());
@@ -85,7 +85,7 @@ public final class EtcdApi {
         transact("request_delete_range", keys, key -> json -> json.writeBinaryField("key", key.key()));
     }
 
-    private void transact(String operation, List<EtcdKey> keys, Function<EtcdKey, Json.Members> request)
+    private void transact(String operation, List<EtcdKey> keys, Function<EtcdKey, JsonLine.Members> request)
             throws IOException {
         gateway.call("kv/txn", json -> {
             json.writeArrayFieldStart("success");

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.cli.etcd.GatewayException.Reason;
-import io.balsa.cli.support.Json;
 import io.balsa.client.internal.net.TlsFiles;
+import io.balsa.json.JsonLine;
 import io.balsa.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class Gateway {
     private final @Nullable SSLSocketFactory tls;
     private final Duration timeout;
 
-    private Json.@Nullable Members login;
+    private JsonLine.@Nullable Members login;
     private @Nullable String token;
 
     /**
@@ -79,7 +79,7 @@ public final class Gateway {
         authenticate(login);
     }
 
-    private void authenticate(Json.Members credentials) throws IOException {
+    private void authenticate(JsonLine.Members credentials) throws IOException {
         token = null;
         try {
             token = post("auth/authenticate", credentials, Gateway::withHeader).text("token");
@@ -91,11 +91,11 @@ public final class Gateway {
     }
 
     /** Calls a method such as {@code kv/range}, or throws {@link GatewayException}. */
-    JsonObject call(String method, Json.Members request) throws IOException {
+    JsonObject call(String method, JsonLine.Members request) throws IOException {
         return call(method, request, Gateway::withHeader);
     }
 
-    <T> T call(String method, Json.Members request, Parser<T> parser) throws IOException {
+    <T> T call(String method, JsonLine.Members request, Parser<T> parser) throws IOException {
         for (int logins = 0; ; logins++) {
             try {
                 return post(method, request, parser);
@@ -125,7 +125,7 @@ public final class Gateway {
         return response.has("header") ? response : null;
     }
 
-    private <T> T post(String method, Json.Members request, Parser<T> parser) throws IOException {
+    private <T> T post(String method, JsonLine.Members request, Parser<T> parser) throws IOException {
         byte[] body = encode(request);
         return sendWithRetries("/v3/" + method, connection -> {
             connection.setDoOutput(true);
@@ -150,7 +150,7 @@ public final class Gateway {
         });
     }
 
-    private static byte[] encode(Json.Members members) throws IOException {
+    private static byte[] encode(JsonLine.Members members) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = JSON.createGenerator(bytes)) {
             json.writeStartObject();

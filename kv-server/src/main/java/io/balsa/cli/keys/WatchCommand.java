@@ -12,8 +12,6 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -95,7 +93,7 @@ public final class WatchCommand extends ClusterCommand {
                 remaining--;
                 boolean more = changes.revision() == 0 || remaining > 0;
                 if (options.json()) {
-                    print(json -> {
+                    Json.line(out(), json -> {
                         json.writeStringField("type", change.now().isPresent() ? "put" : "delete");
                         json.writeNumberField("revision", change.revision());
                         if (change.now().isPresent()) {
@@ -127,7 +125,7 @@ public final class WatchCommand extends ClusterCommand {
         public void reset(long revision) {
             isListing = initial;
             if (options.json()) {
-                print(json -> {
+                Json.line(out(), json -> {
                     json.writeStringField("type", "reset");
                     json.writeNumberField("revision", revision);
                 });
@@ -143,7 +141,7 @@ public final class WatchCommand extends ClusterCommand {
         @Override
         public void progress(long revision) {
             if (isListing && options.json()) {
-                print(json -> {
+                Json.line(out(), json -> {
                     json.writeStringField("type", "progress");
                     json.writeNumberField("revision", revision);
                 });
@@ -161,14 +159,6 @@ public final class WatchCommand extends ClusterCommand {
         public void refused(NotAppliedException reason) {
             rejection = reason;
             finished.countDown();
-        }
-
-        private void print(Json.Members members) {
-            try {
-                Json.line(out(), members);
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-            }
         }
 
         private void endIfReaderIsGone() {

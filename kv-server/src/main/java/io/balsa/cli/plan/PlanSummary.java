@@ -1,7 +1,7 @@
 package io.balsa.cli.plan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.cli.support.Json;
+import io.balsa.json.JsonLine;
 import java.io.IOException;
 
 /**
@@ -9,7 +9,7 @@ import java.io.IOException;
  *
  * @param writer has applied the plan, or would
  */
-public record PlanSummary(PlanWriter writer, long skipped) implements Json.Members {
+public record PlanSummary(PlanWriter writer, long skipped) implements JsonLine.Members {
     @Override
     public void write(JsonGenerator json) throws IOException {
         json.writeStringField("type", "summary");

@@ -1,5 +1,6 @@
 package io.balsa.cli.support;
 
+import io.balsa.json.JsonLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Objects;
@@ -31,7 +32,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     /** Prints a result in the selected output format. */
-    protected final void print(String text, Json.Members members) throws IOException {
+    protected final void print(String text, JsonLine.Members members) throws IOException {
         if (options.json()) {
             Json.line(out(), members);
         } else {

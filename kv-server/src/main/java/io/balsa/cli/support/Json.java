@@ -1,14 +1,13 @@
 package io.balsa.cli.support;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Role;
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.json.JsonLine;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -17,23 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a JSON document on one line, in the server's format. */
 public final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     private Json() {}
 
-    /** Writes the members of one object. */
-    public interface Members {
-        void write(JsonGenerator json) throws IOException;
-    }
-
-    public static void line(PrintWriter out, Members members) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            json.writeStartObject();
-            members.write(json);
-            json.writeEndObject();
-        }
-        out.println(text);
+    public static void line(PrintWriter out, JsonLine.Members members) {
+        out.println(JsonLine.of(members));
     }
 
     public static void strings(JsonGenerator json, String name, List<String> texts) throws IOException {

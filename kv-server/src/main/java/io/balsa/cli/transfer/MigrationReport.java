@@ -7,6 +7,7 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.Table;
 import io.balsa.client.Key;
+import io.balsa.json.JsonLine;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class MigrationReport {
 
     /** Prints a line as text or as JSON. */
     interface Printer {
-        void print(String text, Json.Members members) throws IOException;
+        void print(String text, JsonLine.Members members) throws IOException;
     }
 
     final Printer printer;

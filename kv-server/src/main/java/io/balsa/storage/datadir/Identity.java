@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.json.JsonLine;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.platform.Renames;
@@ -11,7 +12,6 @@ import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -172,10 +172,8 @@ record Identity(
         Directories.flush(file.toAbsolutePath().resolveSibling(""));
     }
 
-    String toJson() throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
+    String toJson() {
+        return JsonLine.of(json -> {
             json.writeNumberField("format", FORMAT);
             json.writeStringField("cluster", clusterId());
             json.writeStringField("node", node.toString());
@@ -204,9 +202,7 @@ record Identity(
             if (moving != null) {
                 json.writeStringField("moving", moving);
             }
-            json.writeEndObject();
-        }
-        return text.toString();
+        });
     }
 
     private static void writeIds(JsonGenerator json, String field, List<NodeId> ids) throws IOException {
