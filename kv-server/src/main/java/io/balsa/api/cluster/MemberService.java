@@ -68,24 +68,12 @@ public final class MemberService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get("/v1/cluster", this::show).requires(RoutePermission.VIEW);
-        routes.post(MEMBERS, this::add)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.delete(MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(
-                        MEMBERS + "/{id}/promote",
-                        exchange -> change(exchange, new MembershipChange.Promote(member(exchange))))
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.post(MEMBERS, this::add)).takesBody();
+        gateway.operatorChange(routes.delete(
+                MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange)))));
+        gateway.operatorChange(routes.post(
+                MEMBERS + "/{id}/promote",
+                exchange -> change(exchange, new MembershipChange.Promote(member(exchange)))));
     }
 
     /** Sends the members as this server knows them, and their health. */
@@ -103,24 +91,22 @@ public final class MemberService implements Service {
             Membership membership,
             @Nullable ClusterHealth health) {
         exchange.response().header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("clusterId", cluster.id());
-        json.nullable("clusterUuid", cluster.uuid());
-        responses.leaderFields(json, status);
-        json.field("term", status.term());
-        json.field("membershipRevision", membership.revision());
-        json.field("failureTolerance", membership.failureTolerance());
-        json.beginArray("members");
-        for (Member member : membership.members()) {
-            member(json, status, member, health);
-        }
-        json.endArray();
-        if (health != null) {
-            health(json, health);
-        }
-        json.endObject();
-        exchange.response().send(httpStatus, json);
+        exchange.response().sendObject(httpStatus, json -> {
+            json.field("clusterId", cluster.id());
+            json.nullable("clusterUuid", cluster.uuid());
+            responses.leaderFields(json, status);
+            json.field("term", status.term());
+            json.field("membershipRevision", membership.revision());
+            json.field("failureTolerance", membership.failureTolerance());
+            json.beginArray("members");
+            for (Member member : membership.members()) {
+                member(json, status, member, health);
+            }
+            json.endArray();
+            if (health != null) {
+                health(json, health);
+            }
+        });
     }
 
     private static void health(JsonBuffer json, ClusterHealth health) {

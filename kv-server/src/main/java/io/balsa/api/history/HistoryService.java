@@ -11,7 +11,6 @@ import io.balsa.api.support.Problems;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
-import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
@@ -49,24 +48,9 @@ public final class HistoryService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get(HISTORY, this::show).requires(RoutePermission.USER).parameters(CONSISTENCY, TIMEOUT);
-        routes.put(HISTORY, this::configure)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(HISTORY + "/advance", this::advance)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
-        routes.post(HISTORY + "/compact", this::compact)
-                .requires(RoutePermission.OPERATE)
-                .parameters(TIMEOUT)
-                .takesBody()
-                .audited()
-                .redirectsEarly(gateway::redirects);
+        gateway.operatorChange(routes.put(HISTORY, this::configure)).takesBody();
+        gateway.operatorChange(routes.post(HISTORY + "/advance", this::advance)).takesBody();
+        gateway.operatorChange(routes.post(HISTORY + "/compact", this::compact)).takesBody();
     }
 
     private void show(Exchange exchange) {
@@ -226,18 +210,16 @@ public final class HistoryService implements Service {
     }
 
     private static void send(Exchange exchange, HistoryStatus status, long revision) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        json.field("enabled", status.enabled());
-        if (status.enabled()) {
-            json.field("maxBytes", status.bytesMax());
-            json.field("maxAgeMillis", status.ageMillisMax());
-            json.field("bytes", status.bytes());
-            json.field("oldest", status.oldestRevision());
-            json.field("oldestAgeMillis", status.oldestAgeMillis());
-        }
-        json.field("revision", revision);
-        json.endObject();
-        exchange.response().send(200, json);
+        exchange.response().sendObject(200, json -> {
+            json.field("enabled", status.enabled());
+            if (status.enabled()) {
+                json.field("maxBytes", status.bytesMax());
+                json.field("maxAgeMillis", status.ageMillisMax());
+                json.field("bytes", status.bytes());
+                json.field("oldest", status.oldestRevision());
+                json.field("oldestAgeMillis", status.oldestAgeMillis());
+            }
+            json.field("revision", revision);
+        });
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.cli.lease;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -82,7 +83,7 @@ public final class LeaseCommand {
             LeaseInfo info = client.leaseInfo(lease);
             print(
                     "expires in " + remaining(info.remaining(), info.ttl()) + " (TTL " + seconds(info.ttl())
-                            + "), with " + keys(info.keys()),
+                            + "), with " + Values.count(info.keys(), "key"),
                     json -> describe(json, info));
             return ExitCodes.OK;
         }
@@ -107,29 +108,28 @@ public final class LeaseCommand {
             String cursor = null;
             do {
                 LeasePage page = client.listLeases(cursor);
-                if (cursor == null && !json()) {
-                    line().getOut().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
+                if (cursor == null && !options.json()) {
+                    out().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
                 }
                 for (LeasePage.Item item : page.items()) {
                     printItem(item);
                 }
                 cursor = page.cursor();
-            } while (cursor != null && !line().getOut().checkError());
+            } while (cursor != null && !out().checkError());
             return ExitCodes.OK;
         }
 
         private void printItem(LeasePage.Item item) throws IOException {
             LeaseInfo lease = item.lease();
-            if (json()) {
-                Json.line(line().getOut(), json -> {
+            if (options.json()) {
+                Json.line(out(), json -> {
                     describe(json, lease);
                     json.writeStringField("owner", item.owner());
                     json.writeStringField("lock", item.lock());
                     json.writeBooleanField("waiting", item.waiting());
                 });
             } else {
-                line().getOut()
-                        .printf(
+                out().printf(
                                 ROW,
                                 hex ? hex(lease.id()) : lease.id(),
                                 seconds(lease.ttl()),
@@ -171,7 +171,7 @@ public final class LeaseCommand {
             }
             try {
                 String why = lease.lost().get();
-                line().getErr().println("balsa: lease " + id + " is lost: " + ExitCodes.oneLine(why));
+                report("lease " + id + " is lost: " + why);
             } catch (ExecutionException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -194,7 +194,7 @@ public final class LeaseCommand {
         @Override
         int call(BalsaClient client, long lease) throws IOException {
             long deleted = client.endLease(lease);
-            print("revoked the lease and deleted " + keys(deleted), json -> {
+            print("revoked the lease and deleted " + Values.count(deleted, "key"), json -> {
                 json.writeNumberField("lease", lease);
                 json.writeNumberField("deleted", deleted);
             });
@@ -220,9 +220,5 @@ public final class LeaseCommand {
     /** Formats a remaining time. It is capped, because the servers' lease clock advances in steps and can exceed the TTL. */
     static String remaining(Duration remaining, Duration ttl) {
         return seconds(remaining.compareTo(ttl) > 0 ? ttl : remaining);
-    }
-
-    private static String keys(long count) {
-        return count + (count == 1 ? " key" : " keys");
     }
 }

@@ -1,15 +1,13 @@
 package io.balsa.cli.support;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Role;
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.json.JsonLine;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -18,23 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a JSON document on one line, in the server's format. */
 public final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     private Json() {}
 
-    /** Writes the members of one object. */
-    public interface Members {
-        void write(JsonGenerator json) throws IOException;
-    }
-
-    public static void line(PrintWriter out, Members members) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
-            json.writeStartObject();
-            members.write(json);
-            json.writeEndObject();
-        }
-        out.println(text);
+    public static void line(PrintWriter out, JsonLine.Members members) {
+        out.println(JsonLine.of(members));
     }
 
     public static void strings(JsonGenerator json, String name, List<String> texts) throws IOException {
@@ -91,17 +77,11 @@ public final class Json {
     public static void keyValue(JsonGenerator json, KeyValue found, boolean withValue) throws IOException {
         key(json, found.key().bytes());
         if (withValue) {
-            try {
-                String text = StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(found.value())
-                        .toString();
-                json.writeStringField("value", text);
-                json.writeStringField("encoding", "utf8");
-            } catch (CharacterCodingException notText) {
-                json.writeStringField("value", Base64.getEncoder().encodeToString(found.valueBytes()));
-                json.writeStringField("encoding", "base64");
-            }
+            byte[] value = found.valueBytes();
+            boolean isText = Utf8.isValid(value);
+            json.writeStringField(
+                    "value", isText ? found.valueText() : Base64.getEncoder().encodeToString(value));
+            json.writeStringField("encoding", isText ? "utf8" : "base64");
         }
         json.writeNumberField("version", found.version());
         json.writeNumberField("createRevision", found.createRevision());

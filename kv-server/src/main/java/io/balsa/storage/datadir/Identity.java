@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.json.JsonLine;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.platform.Renames;
@@ -11,13 +12,8 @@ import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -170,23 +166,14 @@ record Identity(
 
     /** Durably and atomically replaces {@code file} with this identity. */
     void writeTo(Path file) throws IOException {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(toJson() + "\n");
         Path draft = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
+        Directories.writeFile(draft, toJson() + "\n");
         Renames.atomically(draft, file);
         Directories.flush(file.toAbsolutePath().resolveSibling(""));
     }
 
-    String toJson() throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
+    String toJson() {
+        return JsonLine.of(json -> {
             json.writeNumberField("format", FORMAT);
             json.writeStringField("cluster", clusterId());
             json.writeStringField("node", node.toString());
@@ -215,9 +202,7 @@ record Identity(
             if (moving != null) {
                 json.writeStringField("moving", moving);
             }
-            json.writeEndObject();
-        }
-        return text.toString();
+        });
     }
 
     private static void writeIds(JsonGenerator json, String field, List<NodeId> ids) throws IOException {
