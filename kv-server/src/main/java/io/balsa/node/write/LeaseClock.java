@@ -87,6 +87,9 @@ public final class LeaseClock {
         if (millisToNextExpiry == Long.MAX_VALUE) {
             unreplicatedNanos = 0; // There are no leases to expire.
             hold.release();
+            if (stateMachine.lastApplied() == raft.lastLog().index()) {
+                hold.cancel(nowNanos); // Nor can the rest of the log grant one.
+            }
         } else if (stateMachine.lastApplied() >= lastProposedIndex
                 && (unreplicatedNanos >= REPLICATE_NANOS_MAX
                         || unreplicatedNanos / NANOS_PER_MILLI >= millisToNextExpiry)) {

@@ -61,7 +61,9 @@ public final class LeaseHold {
 
     /** Notes that this server has a leader. A follower may have been down alone, so only a leader assumes an outage. */
     void serving(long nowNanos, boolean isLeader) {
-        if (isLeader && !isNew && nowNanos - servedAtNanos >= OUTAGE_NANOS_MIN) {
+        if (!isLeader) {
+            cancel(nowNanos);
+        } else if (!isNew && nowNanos - servedAtNanos >= OUTAGE_NANOS_MIN) {
             holdUntilNanos = nowNanos + RECONNECT_NANOS;
         }
         isNew = false;
@@ -83,6 +85,11 @@ public final class LeaseHold {
         currentNanos += elapsedNanos;
         totalNanos += elapsedNanos;
         return 0;
+    }
+
+    /** Stops waiting for reconnections, because no client has a lease, or another server serves them. */
+    void cancel(long nowNanos) {
+        holdUntilNanos = nowNanos;
     }
 
     /** Notes that nothing is held. */

@@ -190,6 +190,25 @@ final class LeaseClockTest {
     }
 
     @Test
+    void outageWithoutLeasesDelaysNoLaterLease() {
+        stall(60_000);
+        long lease = grant(1_000);
+        pass(1_100);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void holdAfterAnOutageCoversALeaseThatIsNotAppliedYet() {
+        loop.leaseClock.setPaused(true);
+        pass(2_000);
+        loop.turn(List.of(node -> node.write(CommandCodec.encode(new LeaseCommand.Grant(1_000)), 100, result -> {})));
+        assertThat(stateMachine.millisToNextExpiry()).isEqualTo(Long.MAX_VALUE);
+        loop.leaseClock.setPaused(false);
+        pass(5_500);
+        assertThat(stateMachine.millisToNextExpiry()).isLessThan(Long.MAX_VALUE);
+    }
+
+    @Test
     void ordinaryElectionHoldsNothing() {
         long lease = grant(1_000);
         depose();
@@ -197,6 +216,19 @@ final class LeaseClockTest {
             pass(TURN_MILLIS);
         }
         pass(1_200);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    /** Its pause was no outage, because another server took over. */
+    @Test
+    void leaderThatWasReplacedDuringAPauseHoldsNothingWhenItLeadsAgain() {
+        long lease = grant(2_000);
+        stall(10_000);
+        depose();
+        while (!loop.status().isLeader()) {
+            loop.turn(List.of(RaftLoop::tick));
+        }
+        pass(2_200);
         assertThat(isAlive(lease)).isFalse();
     }
 
