@@ -247,7 +247,8 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             return 0;
         }
         // A holder must retry before its loss, and other leases before the servers expire them after an outage.
-        job.pauseAtMost(resumer == null ? quarterNanos / 4 : quarterNanos);
+        long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos(), CALL_NANOS_MAX) / 10);
+        job.pauseAtMost(resumer == null ? holderPauseNanos : quarterNanos);
         long deadlineNanos = Math.min(CALL_NANOS_MAX, leftNanos() > 0 ? leftNanos() : 2 * quarterNanos);
         renewAtNanos = nowNanos + deadlineNanos;
         return deadlineNanos;

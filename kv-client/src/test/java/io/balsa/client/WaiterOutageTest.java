@@ -252,6 +252,20 @@ final class WaiterOutageTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {15_000, 30_000, 60_000, 120_000})
+    void holderSurvivesAnOutageThatEndsJustBeforeItsLoss(long ttl) throws Exception {
+        ttlMillis = ttl;
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        Held held = acquired.get();
+
+        run(2 * ttl / 3 - 600, request -> NO_LEADER);
+        run(1_000, this::onceFree);
+
+        assertThat(held.isAlive()).isTrue();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {3_000, 15_000, 600_000})
     void waiterLeavesASilentLeaderWithinFiveSecondsWhateverItsTtl(long ttl) throws Exception {
         ttlMillis = ttl;
