@@ -101,8 +101,9 @@ final class LeaseRevoker {
         return ended;
     }
 
-    boolean isReleasing(String lock) {
-        return byLock.containsKey(lock);
+    /** Returns whether a release of the lock waits for the end of a backoff, so that a new request can overtake it. */
+    boolean isDelayed(String lock) {
+        return calls.pacer().isBackingOff() && byLock.containsKey(lock);
     }
 
     /** A call that is repeated until a server responds. A closing client waits for it. */

@@ -111,7 +111,7 @@ final class Leases implements AutoCloseable {
     /** Acquires the lock if it is free, and returns empty otherwise. */
     Optional<Held> tryAcquire(DistributedLock lock) {
         // The first response after an outage can precede this client's own release, which it has only just woken.
-        boolean mayBeEarly = calls.pacer().isBackingOff() && releases.isReleasing(lock.name());
+        boolean mayBeEarly = releases.isDelayed(lock.name());
         Optional<Held> held = tryAcquireOnce(lock);
         return held.isEmpty() && mayBeEarly ? tryAcquireOnce(lock) : held;
     }

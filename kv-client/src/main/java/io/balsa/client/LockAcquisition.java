@@ -62,6 +62,8 @@ final class LockAcquisition {
     private CallOptions options;
 
     private long requestedAtNanos;
+    /** Whether the caller does not wait, and its request may precede this client's own release of the lock. */
+    private boolean mayBeEarly;
     /** The cluster that responded to the last request for a queue entry. */
     private volatile @Nullable Cluster grantor;
 
@@ -108,6 +110,7 @@ final class LockAcquisition {
 
     private void begin() {
         if (limit.isExpired()) {
+            mayBeEarly = leases.releases().isDelayed(lock.name());
             CompletableFuture<Boolean> released = leases.releases().pending(lock.name());
             var unused = released.whenComplete(
                     steps.after(released, options.deadline(), (done, failure) -> requestFirstEntry()));
@@ -208,6 +211,8 @@ final class LockAcquisition {
             leaveQueue(); // The acquisition ended before this queue entry arrived, so remove it here.
         } else if (lockResponse.holds() && entry.beginActing()) {
             hold(entry);
+        } else if (mayBeEarly && !lockResponse.holds()) {
+            replaceEntry();
         } else {
             resume(entry);
         }
@@ -230,13 +235,13 @@ final class LockAcquisition {
         await(entry);
     }
 
-    /** Requests a new queue entry after the previous one was lost. */
+    /** Requests a new queue entry after the previous one was lost, or came too early. */
     private void replaceEntry() {
         leaveQueue();
         options = leases.newIdempotentOptions();
         queueEntry = null;
         unusedLock = null;
-        requestFirstEntry();
+        begin();
     }
 
     private void await(RenewingLease entry) {

@@ -174,6 +174,21 @@ final class WaiterOutageTest {
         assertThat(later.get(0).target).startsWith("/v1/leases/7?");
     }
 
+    @Test
+    void firstAcquireWithoutAWaitAfterAnOutageIsNotBlockedByTheClientsOwnRelease() throws Exception {
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        acquired.get().close();
+        run(60_000, request -> NO_LEADER);
+        client.rest().forEach(request -> request.respond(NO_LEADER));
+
+        CompletableFuture<Held> again = lock().acquireAsync(Duration.ZERO);
+        client.next("/v1/locks").respond(granted(202, "lease"));
+        run(100, request -> request.target.startsWith("/v1/locks") ? granted(201, "fence") : REVOKED);
+
+        assertThat(again.get().isAlive()).isTrue();
+    }
+
     /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
     @Test
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
