@@ -174,6 +174,21 @@ final class WaiterOutageTest {
         assertThat(later.get(0).target).startsWith("/v1/leases/7?");
     }
 
+    @Test
+    void firstAcquireWithoutAWaitAfterAnOutageIsNotBlockedByTheClientsOwnRelease() throws Exception {
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        acquired.get().close();
+        run(60_000, request -> NO_LEADER);
+        client.rest().forEach(request -> request.respond(NO_LEADER));
+
+        CompletableFuture<Held> again = lock().acquireAsync(Duration.ZERO);
+        client.next("/v1/locks").respond(granted(202, "lease"));
+        run(100, request -> request.target.startsWith("/v1/locks") ? granted(201, "fence") : REVOKED);
+
+        assertThat(again.get().isAlive()).isTrue();
+    }
+
     /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
     @Test
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
@@ -247,6 +262,20 @@ final class WaiterOutageTest {
 
         run(ttl / 4 + ttl / 3, request -> NO_LEADER);
         run(ttl, this::onceFree);
+
+        assertThat(held.isAlive()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {15_000, 30_000, 60_000, 120_000})
+    void holderSurvivesAnOutageThatEndsJustBeforeItsLoss(long ttl) throws Exception {
+        ttlMillis = ttl;
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        Held held = acquired.get();
+
+        run(2 * ttl / 3 - 600, request -> NO_LEADER);
+        run(1_000, this::onceFree);
 
         assertThat(held.isAlive()).isTrue();
     }
