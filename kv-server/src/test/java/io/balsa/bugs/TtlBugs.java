@@ -18,8 +18,8 @@ final class TtlBugs {
                 simulated("lease time includes the time between a server's terms as leader", "57", "LeasesLastTheirTtl")
                         .by(
                                 TIME,
-                                "        wasLeader = true;\n",
-                                "        unreplicatedNanos += wasLeader || lastTurnNanos == 0 ? 0 : nowNanos - lastTurnNanos;\n wasLeader = true;\n"),
+                                "            unreplicatedNanos = 0;\n            lastProposedIndex",
+                                "            unreplicatedNanos += elapsedNanos;\n            lastProposedIndex"),
                 tested(
                                 "lease time includes a leader's pause",
                                 "63",

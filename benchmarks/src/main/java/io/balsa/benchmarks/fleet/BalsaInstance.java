@@ -176,7 +176,8 @@ final class BalsaInstance extends Instance {
             }
             long sentAt = System.nanoTime();
             long earlyNanos = renewalsInFlight++ == 0 ? 0 : RENEWAL_NANOS / 8;
-            job.pauseAtMost(isHeld ? RENEWAL_NANOS / 4 : RENEWAL_NANOS);
+            long holderPauseNanos = Math.min(RENEWAL_NANOS / 4, Math.max(leftNanos(), DEADLINE.toNanos()) / 10);
+            job.pauseAtMost(isHeld ? holderPauseNanos : RENEWAL_NANOS);
             Duration deadline = leftNanos() > 0 ? TimeLimit.min(DEADLINE, Duration.ofNanos(leftNanos())) : DEADLINE;
             String request = router.pools.request("POST /v1/leases/" + id + "/keepalive", "");
             router.call(new Router.Call(Lane.RENEWALS, request, deadline, job, reply -> {

@@ -386,6 +386,11 @@ public final class KvStateMachine {
         return state.lastApplied();
     }
 
+    /** Returns the total lease time that leaders have replicated. */
+    public long leaseClockMillis() {
+        return leaseTable.now();
+    }
+
     /** Returns a lower bound on the time until the next lease expires, or {@link Long#MAX_VALUE} without leases. */
     public long millisToNextExpiry() {
         return leaseTable.millisToNextExpiry();

@@ -37,6 +37,7 @@ public final class LeaseClock {
     private volatile boolean isPaused;
     private boolean wasLeader;
     private long lastTurnNanos;
+    private long lastClockMillis;
     /** The time that was measured but not yet proposed to the log. */
     private long unreplicatedNanos;
     /**
@@ -69,7 +70,14 @@ public final class LeaseClock {
         if (raft.leader() != null && !isPaused) {
             hold.serving(nowNanos, raft.isLeader());
         }
+        long elapsedNanos = Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX);
+        long countedNanos = (stateMachine.leaseClockMillis() - lastClockMillis) * NANOS_PER_MILLI;
+        lastTurnNanos = nowNanos;
+        lastClockMillis = stateMachine.leaseClockMillis();
+        long millisToNextExpiry = stateMachine.millisToNextExpiry();
         if (!raft.isLeader()) {
+            boolean shouldRun = raft.leader() != null && millisToNextExpiry != Long.MAX_VALUE;
+            hold.follow(elapsedNanos, shouldRun ? countedNanos : elapsedNanos);
             hold.release();
             // Discard the elapsed time that has not been replicated yet. The next leader may count the same period, and
             // counting it twice would expire leases early.
@@ -78,12 +86,10 @@ public final class LeaseClock {
             lastProposedIndex = 0;
             return;
         }
-        long millisToNextExpiry = stateMachine.millisToNextExpiry();
         if (wasLeader && !isPaused && millisToNextExpiry != Long.MAX_VALUE) {
-            unreplicatedNanos += hold.discount(nowNanos, Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX));
+            unreplicatedNanos += hold.discount(nowNanos, elapsedNanos);
         }
         wasLeader = true;
-        lastTurnNanos = nowNanos;
         if (millisToNextExpiry == Long.MAX_VALUE) {
             unreplicatedNanos = 0; // There are no leases to expire.
             hold.release();

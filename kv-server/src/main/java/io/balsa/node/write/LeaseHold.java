@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Decides when the {@link LeaseClock} is held because the leader cannot serve renewals: while the event loops of its
  * client ports lag, and while clients reconnect after an outage. Expiring leases then would only add to the load.
  *
- * <p>Clients can cause lag, so holds draw on a budget. It refills so slowly that a leader delays the expiry of a lease
- * with a TTL of up to ten minutes by at most 60 s. Used by the Raft thread, apart from the public methods.
+ * <p>Clients can cause lag, so holds draw on a budget. It refills so slowly that the expiry of a lease with a TTL of up
+ * to ten minutes is delayed by at most 60 s. Used by the Raft thread, apart from the public methods.
  */
 public final class LeaseHold {
     /** Outlasts the longest pause between the Java client's retries. */
@@ -22,7 +22,7 @@ public final class LeaseHold {
     /** An event loop lags if a task waits this long for it. So does a request. */
     private static final long LAG_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long BUDGET_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
+    private static final long BUDGET_NANOS_MAX = TimeUnit.SECONDS.toNanos(40);
 
     /** The budget grows by one second for this many that count toward expiry. */
     private static final int REFILL_DIVISOR = 40;
@@ -85,6 +85,16 @@ public final class LeaseHold {
         currentNanos += elapsedNanos;
         totalNanos += elapsedNanos;
         return 0;
+    }
+
+    /**
+     * Charges the leader's holds to this follower's budget too, so that a change of leader does not renew it.
+     *
+     * @param countedNanos how far the lease clock has advanced during the elapsed time
+     */
+    void follow(long elapsedNanos, long countedNanos) {
+        long left = budgetNanos - elapsedNanos + countedNanos + countedNanos / REFILL_DIVISOR;
+        budgetNanos = Math.max(0, Math.min(BUDGET_NANOS_MAX, left));
     }
 
     /** Stops waiting for reconnections, because no client has a lease, or another server serves them. */

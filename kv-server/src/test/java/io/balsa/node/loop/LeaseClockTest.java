@@ -151,9 +151,9 @@ final class LeaseClockTest {
     void lastingLagDelaysExpiryByAtMostAMinute(long ttl) {
         long lease = grant(ttl);
         lag();
-        pass(ttl + 44_000);
+        pass(ttl + 39_000);
         assertThat(isAlive(lease)).isTrue();
-        pass(16_100);
+        pass(21_000);
         assertThat(isAlive(lease)).isFalse();
     }
 
@@ -173,8 +173,24 @@ final class LeaseClockTest {
         pass(1_800_000);
         long late = grant(2_000);
         lag();
-        pass(45_000);
+        pass(40_000);
         assertThat(isAlive(late)).isTrue();
+    }
+
+    @Test
+    void holdOfThePreviousLeaderUsesUpTheBudgetOfItsSuccessor() {
+        long lease = grant(2_000);
+        long term = loop.status().term() + 1;
+        for (int passed = 0; passed < 40_000; passed += TURN_MILLIS) {
+            millis += TURN_MILLIS;
+            follow(term);
+        }
+        lag();
+        while (!loop.status().isLeader()) {
+            pass(TURN_MILLIS);
+        }
+        pass(2_500);
+        assertThat(isAlive(lease)).isFalse();
     }
 
     @Test
@@ -249,7 +265,11 @@ final class LeaseClockTest {
     }
 
     private void depose() {
-        Message heartbeat = new Message.AppendEntries(loop.status().term() + 1, log.last(), List.of(), 0, 0);
+        follow(loop.status().term() + 1);
+    }
+
+    private void follow(long term) {
+        Message heartbeat = new Message.AppendEntries(term, log.last(), List.of(), 0, 0);
         loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, heartbeat)))));
     }
 
