@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Measures the state machine on its real storage: a memory table in front of LMDB, with background checkpoints. Like
  * the Raft loop, it pauses while too much data awaits the disk, so the average includes the cost of checkpoints.
+ * Each operation includes building its command or query: a million prepared ones would add cache misses of their own.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -48,9 +47,12 @@ import org.openjdk.jmh.annotations.Warmup;
 public class StateMachineBenchmark {
     private static final long MAP_BYTES = 4L << 30;
     private static final long TABLE_BYTES = 16 << 20;
-    private static final int COMMANDS = 4096;
+    /** A prime: stepping by it visits every key, in a scattered order. */
+    private static final long STRIDE = 2_654_435_761L;
+
     private static final int PAGE = 100;
     private static final long PAGE_BYTES_MAX = 1 << 20;
+    private static final byte[] END = Keys.END.getBytes(StandardCharsets.US_ASCII);
 
     @Param({"10000", "1000000"})
     public long keys;
@@ -59,11 +61,8 @@ public class StateMachineBenchmark {
     private @Nullable DataDirectory data;
     private @Nullable BufferedState state;
     private @Nullable KvStateMachine machine;
-    private List<ByteBuffer> commands = List.of();
-    private List<Query> gets = List.of();
-    private List<Query> pages = List.of();
     private long index;
-    private int next;
+    private long next;
 
     @Setup(Level.Trial)
     public void open() throws IOException {
@@ -73,17 +72,6 @@ public class StateMachineBenchmark {
         machine = new KvStateMachine(state);
         for (long key = 0; key < keys; key++) {
             applyOne(machine, Samples.encodedPut(key));
-        }
-        byte[] end = Keys.END.getBytes(StandardCharsets.US_ASCII);
-        commands = new ArrayList<>();
-        gets = new ArrayList<>();
-        pages = new ArrayList<>();
-        for (int i = 0; i < COMMANDS; i++) {
-            long key = Math.floorMod(i * 2_654_435_761L, keys);
-            commands.add(Samples.encodedPut(key));
-            gets.add(new Query.Get(Samples.key(key)));
-            KeyRange range = new KeyRange(Samples.key(key).toBytes(), end);
-            pages.add(new Query.Page(range, null, PAGE, PAGE_BYTES_MAX, false, false, null, 0));
         }
     }
 
@@ -98,28 +86,29 @@ public class StateMachineBenchmark {
 
     @Benchmark
     public Outcome apply() {
-        return applyOne(machine(), commands.get(step()));
+        return applyOne(machine(), Samples.encodedPut(step()));
     }
 
     @Benchmark
     public QueryResult pointRead() {
-        return machine().query(gets.get(step()));
+        return machine().query(new Query.Get(Samples.key(step())));
     }
 
     @Benchmark
     public QueryResult rangePageOf100() {
-        return machine().query(pages.get(step()));
+        KeyRange range = new KeyRange(Samples.key(step() % (keys - PAGE + 1)).toBytes(), END);
+        return machine().query(new Query.Page(range, null, PAGE, PAGE_BYTES_MAX, false, false, null, 0));
     }
 
     private Outcome applyOne(KvStateMachine to, ByteBuffer command) {
         while (!to.storage().hasCapacity()) {
             LockSupport.parkNanos(100_000);
         }
-        return to.apply(++index, command.duplicate());
+        return to.apply(++index, command);
     }
 
-    private int step() {
-        next = (next + 1) % COMMANDS;
+    private long step() {
+        next = (next + STRIDE) % keys;
         return next;
     }
 
