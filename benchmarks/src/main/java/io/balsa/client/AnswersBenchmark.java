@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(2)
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class AnswersBenchmark {
     private final HttpTransport.Reply put =
             reply("{\"key\":\"bench-000000000042\",\"version\":3,\"createRevision\":42,\"modRevision\":57}\n");

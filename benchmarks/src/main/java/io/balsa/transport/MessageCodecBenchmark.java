@@ -28,10 +28,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(2)
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class MessageCodecBenchmark {
 
-    @Param({"1", "16", "256"})
+    @Param({"1", "256"})
     public int entries;
 
     private Envelope envelope = envelope(1);

@@ -36,8 +36,8 @@ import org.openjdk.jmh.annotations.Warmup;
             "-XX:FreqInlineSize=100",
             "-XX:InlineSmallCode=500"
         })
-@Warmup(iterations = 10, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Warmup(iterations = 8, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class ClusterBenchmark {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -111,10 +111,14 @@ public class ClusterBenchmark {
 
     @TearDown(Level.Trial)
     public void close() throws IOException {
-        try (EmbeddedServers unusedServers = embedded;
-                KeySpace unusedKeys = keySpace) {
+        try (EmbeddedServers own = embedded;
+                KeySpace used = keySpace) {
             embedded = null;
             keySpace = null;
+            // JMH's profilers count this teardown, so it deletes only keys that would remain.
+            if (own == null && used != null) {
+                used.deleteKeys();
+            }
         }
     }
 

@@ -40,14 +40,14 @@ import org.openjdk.jmh.annotations.Warmup;
         value = 2,
         jvmArgsPrepend = {"--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"})
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class DiskBenchmark {
     private static final long MAP_BYTES = 1L << 30;
     private static final long KEPT_ENTRIES = 20_000;
     private static final int PLAIN_FILE_BYTES = 64 << 20;
     private static final int PAGE_BYTES = 4096;
 
-    @Param({"1", "10", "100", "1000"})
+    @Param({"1", "256"})
     public int batch;
 
     private Path directory = Path.of(".");

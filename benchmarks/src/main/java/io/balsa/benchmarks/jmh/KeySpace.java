@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The keys and locks of one trial under a random prefix, and the calls on them. Closing deletes the keys. */
+/** The keys and locks of one trial under a random prefix, and the calls on them. */
 final class KeySpace implements AutoCloseable {
     private static final int LOADERS = 256;
     /** One request deletes the keys that differ only in this many last digits, which is within the server's limit. */
@@ -86,13 +86,15 @@ final class KeySpace implements AutoCloseable {
         return Key.of(prefix + Keys.text(number));
     }
 
+    void deleteKeys() {
+        for (int first = 0; first < Math.min(loaded.get(), modRevisions.length); first += KEYS_PER_DELETE) {
+            String name = prefix + Keys.text(first);
+            client.deletePrefix(name.substring(0, name.length() - DIGITS_PER_DELETE));
+        }
+    }
+
     @Override
     public void close() {
-        try (client) {
-            for (int first = 0; first < Math.min(loaded.get(), modRevisions.length); first += KEYS_PER_DELETE) {
-                String name = prefix + Keys.text(first);
-                client.deletePrefix(name.substring(0, name.length() - DIGITS_PER_DELETE));
-            }
-        }
+        client.close();
     }
 }

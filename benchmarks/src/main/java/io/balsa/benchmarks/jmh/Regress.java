@@ -58,7 +58,7 @@ public final class Regress {
             double change = then.score() == 0 ? now.score() == 0 ? 0 : 1 : now.score() / then.score() - 1;
             report.append(String.format(
                     Locale.ROOT,
-                    "%-9s %s: %.4g → %.4g (%+.1f %%)%n",
+                    "%-9s %s: %.6g → %.6g (%+.1f %%)%n",
                     verdict(then, now, change),
                     entry.getKey(),
                     then.score(),
@@ -79,7 +79,7 @@ public final class Regress {
         return change > 0 == then.moreIsBetter() ? "better" : "REGRESSED";
     }
 
-    /** Reads the scores by benchmark, parameters and metric. The only secondary metric is allocation per operation. */
+    /** Reads the scores by benchmark, parameters, mode and metric. The only secondary metric is allocation. */
     static Map<String, Score> read(Path file) throws IOException {
         Map<String, Score> scores = new TreeMap<>();
         try (JsonParser json = new JsonFactory().createParser(Files.newInputStream(file))) {
@@ -111,7 +111,8 @@ public final class Regress {
             }
         }
         for (Map.Entry<String, Score> metric : found.entrySet()) {
-            scores.put(name + (parameters.isEmpty() ? "" : parameters) + metric.getKey(), metric.getValue());
+            scores.put(
+                    name + (parameters.isEmpty() ? "" : parameters) + " " + mode + metric.getKey(), metric.getValue());
         }
     }
 

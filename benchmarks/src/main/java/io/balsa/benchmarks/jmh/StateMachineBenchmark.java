@@ -43,7 +43,7 @@ import org.openjdk.jmh.annotations.Warmup;
         value = 2,
         jvmArgsPrepend = {"--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"})
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class StateMachineBenchmark {
     private static final long MAP_BYTES = 4L << 30;
     private static final long TABLE_BYTES = 16 << 20;

@@ -26,14 +26,14 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(2)
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class TurnBenchmark {
     private static final int KEYS = 10_000;
 
     @Param({"1", "3"})
     public int servers;
 
-    @Param({"1", "16", "256"})
+    @Param({"1", "256"})
     public int batch;
 
     private MemoryCluster cluster = new MemoryCluster(1);

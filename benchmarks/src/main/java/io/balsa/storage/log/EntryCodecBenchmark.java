@@ -25,9 +25,9 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(2)
 @Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 5, time = 1)
+@Measurement(iterations = 4, time = 1)
 public class EntryCodecBenchmark {
-    @Param({"1", "16", "256"})
+    @Param({"1", "256"})
     public int entries;
 
     private final EntryCodec codec = new EntryCodec(Path.of("benchmark"));

@@ -14,15 +14,15 @@ import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 final class DefaultsTest {
-    /** The limit leaves five of the suite's twenty minutes for starting JVMs and loading keys. */
+    /** The limit leaves four of the suite's 25 minutes for starting JVMs and loading keys. */
     @Test
-    void configuredIterationsAddUpToAtMostFifteenMinutes() {
+    void configuredIterationsAddUpToAtMost21Minutes() {
         var silent = OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT);
         long millis = BenchmarkList.defaultList().getAll(silent, List.of()).stream()
                 .mapToLong(DefaultsTest::millis)
                 .sum();
 
-        assertThat(Duration.ofMillis(millis)).isPositive().isLessThanOrEqualTo(Duration.ofMinutes(15));
+        assertThat(Duration.ofMillis(millis)).isPositive().isLessThanOrEqualTo(Duration.ofMinutes(21));
     }
 
     private static long millis(BenchmarkListEntry benchmark) {

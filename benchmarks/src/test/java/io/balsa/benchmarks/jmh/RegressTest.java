@@ -63,7 +63,22 @@ final class RegressTest {
                 """);
         assertThat(Regress.read(file))
                 .containsOnly(
-                        Map.entry("io.balsa.X.encode{batch=16}", new Score(10.5, 9.5, 11.5, false)),
-                        Map.entry("io.balsa.X.encode{batch=16} allocated bytes", new Score(64, 64, 64, false)));
+                        Map.entry("io.balsa.X.encode{batch=16} avgt", new Score(10.5, 9.5, 11.5, false)),
+                        Map.entry("io.balsa.X.encode{batch=16} avgt allocated bytes", new Score(64, 64, 64, false)));
+    }
+
+    @Test
+    void eachModeOfABenchmarkIsComparedInItsOwnDirection(@TempDir Path directory) throws IOException {
+        String results = """
+                [{"benchmark":"b","mode":"thrpt","primaryMetric":{"score":SCORE}},
+                 {"benchmark":"b","mode":"sample","primaryMetric":{"score":SCORE}}]
+                """;
+        Path before = Files.writeString(directory.resolve("before.json"), results.replace("SCORE", "100"));
+        Path after = Files.writeString(directory.resolve("after.json"), results.replace("SCORE", "200"));
+
+        assertThat(Regress.compare(Regress.read(before), Regress.read(after)).lines())
+                .containsExactly(
+                        "REGRESSED b sample: 100.000 → 200.000 (+100.0 %)",
+                        "better    b thrpt: 100.000 → 200.000 (+100.0 %)");
     }
 }
