@@ -23,7 +23,8 @@ final class KeySpace implements AutoCloseable {
 
     private static final int KEYS_PER_DELETE = 1000;
 
-    private final String prefix = "jmh-%08x/".formatted(ThreadLocalRandom.current().nextInt());
+    private final String prefix =
+            "jmh-%08x/".formatted(ThreadLocalRandom.current().nextInt());
     private final Values values = new Values(Samples.VALUE_BYTES);
     private final AtomicInteger loaded = new AtomicInteger();
     private final BalsaClient client;

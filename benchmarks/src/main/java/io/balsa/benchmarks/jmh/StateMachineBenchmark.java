@@ -45,8 +45,6 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 4, time = 1)
 @Measurement(iterations = 4, time = 1)
 public class StateMachineBenchmark {
-    private static final long MAP_BYTES = 4L << 30;
-    private static final long TABLE_BYTES = 16 << 20;
     /** A prime: stepping by it visits every key, in a scattered order. */
     private static final long STRIDE = 2_654_435_761L;
 
@@ -68,7 +66,7 @@ public class StateMachineBenchmark {
     public void open() throws IOException {
         directory = TemporaryDirectory.create();
         data = DataDirectory.open(directory.resolve("data"), "benchmark", new NodeId(1));
-        state = BufferedState.open(data, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE);
+        state = BufferedState.open(data, CheckpointObserver.NONE);
         machine = new KvStateMachine(state);
         for (long key = 0; key < keys; key++) {
             applyOne(machine, Samples.encodedPut(key));
