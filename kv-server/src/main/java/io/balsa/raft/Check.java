@@ -14,4 +14,12 @@ public final class Check {
             throw new AssertionError(String.format(message, args));
         }
     }
+
+    /** Like the general form, but allocates nothing while the invariant holds, for checks on every log entry. */
+    @FormatMethod
+    public static void that(boolean invariant, String message, long first, long second) {
+        if (!invariant) {
+            throw new AssertionError(String.format(message, first, second));
+        }
+    }
 }

@@ -131,8 +131,8 @@ final class RaftLog {
     }
 
     void append(LogEntry entry) {
-        Check.that(entry.index() == lastIndex() + 1, "entry %s does not follow %s", entry.id(), last);
-        Check.that(entry.term() >= last.term(), "the term goes back from %s to %s", last, entry.id());
+        Check.that(entry.index() == lastIndex() + 1, "entry %d does not follow %d", entry.index(), lastIndex());
+        Check.that(entry.term() >= last.term(), "the term goes back from %d to %d", last.term(), entry.term());
         cached.add(entry);
         cachedBytes += entry.sizeBytes();
         unsubmittedBytes += entry.sizeBytes();

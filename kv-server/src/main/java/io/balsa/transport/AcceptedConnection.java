@@ -108,7 +108,7 @@ final class AcceptedConnection {
                 acceptor.onClosed(this, peer);
             }
         });
-        socket.handler(this::read);
+        Wire.onRead(socket, this::read);
     }
 
     private void read(Buffer chunk) {

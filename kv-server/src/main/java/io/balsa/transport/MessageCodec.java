@@ -300,7 +300,7 @@ final class MessageCodec {
             long index = request.prevLog().index();
             for (LogEntry entry : request.entries()) {
                 index++;
-                Check.that(entry.index() == index, "found entry %s, expected index %d", entry.id(), index);
+                Check.that(entry.index() == index, "found entry %d, expected index %d", entry.index(), index);
                 out.writeLong(entry.term()).writeByte(entry.kind().code);
                 out.writeInt(entry.command().remaining());
                 out.writeBytes(entry.command().duplicate());

@@ -6,12 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
-/** Writes frames to a socket from pooled direct buffers, so that a command is copied only once. */
+/** Writes and reads a socket through pooled direct buffers, which saves a copy of each command. */
 final class Wire {
     private Wire() {}
 
@@ -25,6 +26,17 @@ final class Wire {
         } finally {
             out.release();
         }
+    }
+
+    /** Passes each read to {@code reader} without Vert.x's copy to the heap. A buffer is valid only during that call. */
+    static void onRead(NetSocket socket, Consumer<Buffer> reader) {
+        ((NetSocketInternal) socket).messageHandler(message -> {
+            try {
+                reader.accept(BufferInternal.buffer((ByteBuf) message));
+            } finally {
+                ((ByteBuf) message).release();
+            }
+        });
     }
 
     static Channel channel(NetSocket socket) {

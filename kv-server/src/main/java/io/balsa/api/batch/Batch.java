@@ -68,14 +68,10 @@ final class Batch implements Runnable {
 
     private void start(Node node, BatchOperation operation, ByteBuffer command, long timeoutMillis, long since) {
         boolean usesSince = since >= 0 && CommandCodec.idempotencyKey(command) != null;
-        node.write(
-                new WriteRequest(command, usesSince ? since : WriteRequest.NO_SINCE, timeoutMillis),
-                result -> written(operation, result));
-    }
-
-    private void written(BatchOperation operation, WriteResult result) {
-        operation.writeResult = result;
-        operationCompleted();
+        node.write(new WriteRequest(command, usesSince ? since : WriteRequest.NO_SINCE, timeoutMillis), result -> {
+            operation.writeResult = result;
+            operationCompleted();
+        });
     }
 
     /** A read that is skipped once the response is full. */

@@ -113,13 +113,12 @@ public final class CommandCodec {
 
     /** Returns the version of the command inside a {@link Command.Sequenced}, or that of any other command. */
     public static int versionWithoutWriteId(ByteBuffer command) {
-        return hasWriteId(command) ? command.get(bodyOffset(command) + 1 + WriteId.BYTES) : version(command);
+        return hasWriteId(command) ? command.get(offsetAfterWriteId(command)) : version(command);
     }
 
-    /** Returns a view of the command inside a {@link Command.Sequenced}. */
-    public static ByteBuffer withoutWriteId(ByteBuffer command) {
-        int at = bodyOffset(command) + 1 + WriteId.BYTES;
-        return command.slice(at, command.limit() - at);
+    /** Returns the offset of the command inside a {@link Command.Sequenced}. */
+    public static int offsetAfterWriteId(ByteBuffer command) {
+        return bodyOffset(command) + 1 + WriteId.BYTES;
     }
 
     /** Returns the offset of the body, after the version and any {@link Command.Authenticated} wrapper. */

@@ -42,6 +42,7 @@ final class SessionTable {
     private final StateLimits limits;
     private final CRC32C checksum = new CRC32C();
     private final byte[] scratch = new byte[4096];
+    private final ByteBuffer out = ByteBuffer.wrap(scratch);
 
     // Both are in the order of the sessions' last writes.
     private final Set<UUID> sessions =
@@ -80,16 +81,16 @@ final class SessionTable {
     Outcome applyOnce(WriteId id, ByteBuffer command, @Nullable String user, Supplier<Outcome> application) {
         byte[] key = Tables.sessionRecord(id.session());
         byte[] last = records.get(key);
-        byte[] fingerprint = fingerprint(command, user);
-        Outcome earlier = earlierOutcome(id, last, fingerprint);
+        Outcome earlier = earlierOutcome(id, last, command, user);
         if (earlier != null) {
             return earlier;
         }
         Outcome outcome = application.get();
-        byte[] record = new byte[FINGERPRINT_AT + fingerprint.length + OutcomeCodec.bytes(outcome)];
-        ByteBuffer out =
-                ByteBuffer.wrap(record).putLong(state.lastApplied() + 1).putLong(id.sequence());
-        OutcomeCodec.encode(outcome, out.put(fingerprint));
+        int outcomeAt = writeHead(id, command, user);
+        int bytes = outcomeAt + OutcomeCodec.bytes(outcome);
+        ByteBuffer target = bytes <= scratch.length ? out : ByteBuffer.allocate(bytes);
+        OutcomeCodec.encode(outcome, target.put(0, scratch, 0, outcomeAt).position(outcomeAt));
+        byte[] record = Arrays.copyOf(target.array(), bytes);
         records.put(key, last, record);
         if (last != null) {
             uncountIfLarge(id.session(), last.length);
@@ -102,10 +103,11 @@ final class SessionTable {
     /** Returns the outcome that {@link #applyOnce} would give a retry, or null if it would apply the write. */
     @Nullable
     Outcome lookup(WriteId id, ByteBuffer command, @Nullable String user) {
-        return earlierOutcome(id, records.get(Tables.sessionRecord(id.session())), fingerprint(command, user));
+        return earlierOutcome(id, records.get(Tables.sessionRecord(id.session())), command, user);
     }
 
-    private @Nullable Outcome earlierOutcome(WriteId id, byte @Nullable [] last, byte[] fingerprint) {
+    private @Nullable Outcome earlierOutcome(
+            WriteId id, byte @Nullable [] last, ByteBuffer command, @Nullable String user) {
         if (last == null) {
             byte[] mark = records.get(Tables.evictionMarkRecord(id.session()));
             return mark == null || id.since() >= Tables.number(mark, 0) ? null : new Outcome.Forgotten(revision.last());
@@ -114,34 +116,31 @@ final class SessionTable {
         if (id.sequence() > lastSequence) {
             return null;
         }
-        int outcomeAt = FINGERPRINT_AT + fingerprint.length;
+        int outcomeAt = writeHead(id, command, user);
         boolean isStored = id.sequence() == lastSequence
                 && last.length > outcomeAt
-                && Arrays.equals(last, FINGERPRINT_AT, outcomeAt, fingerprint, 0, fingerprint.length);
+                && Arrays.equals(last, FINGERPRINT_AT, outcomeAt, scratch, FINGERPRINT_AT, outcomeAt);
         return isStored
                 ? OutcomeCodec.decode(ByteBuffer.wrap(last, outcomeAt, last.length - outcomeAt))
                 : new Outcome.Forgotten(revision.last());
     }
 
-    /** Returns what a retry must have in common with the first attempt to get its outcome. */
-    private byte[] fingerprint(ByteBuffer command, @Nullable String user) {
-        byte[] name = Objects.requireNonNullElse(user, "").getBytes(StandardCharsets.US_ASCII);
-        return ByteBuffer.allocate(5 + name.length)
-                .putInt(checksumOf(CommandCodec.withoutWriteId(command)))
-                .put((byte) name.length)
-                .put(name)
-                .array();
-    }
-
-    /** For a read-only buffer, CRC32C would allocate an array on every call. */
-    private int checksumOf(ByteBuffer bytes) {
+    /**
+     * Writes the start of the write's record to {@link #scratch}, and returns its length. It ends with the fingerprint,
+     * which a retry must have in common with the first attempt to get its outcome.
+     */
+    private int writeHead(WriteId id, ByteBuffer command, @Nullable String user) {
+        // For a read-only buffer, CRC32C would allocate an array on every call.
         checksum.reset();
-        while (bytes.hasRemaining()) {
-            int length = Math.min(bytes.remaining(), scratch.length);
-            bytes.get(scratch, 0, length);
+        for (int at = CommandCodec.offsetAfterWriteId(command); at < command.limit(); at += scratch.length) {
+            int length = Math.min(command.limit() - at, scratch.length);
+            command.get(at, scratch, 0, length);
             checksum.update(scratch, 0, length);
         }
-        return (int) checksum.getValue();
+        byte[] name = Objects.requireNonNullElse(user, "").getBytes(StandardCharsets.US_ASCII);
+        out.clear().putLong(state.lastApplied() + 1).putLong(id.sequence());
+        out.putInt((int) checksum.getValue()).put((byte) name.length).put(name);
+        return out.position();
     }
 
     private void track(UUID session, int recordBytes) {

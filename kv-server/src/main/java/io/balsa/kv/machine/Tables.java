@@ -225,7 +225,11 @@ public final class Tables {
     }
 
     static byte[] sessionRecord(UUID session) {
-        return prefixed(SESSIONS, numbers(session.getMostSignificantBits(), session.getLeastSignificantBits()), 16);
+        byte[] record = new byte[1 + 2 * Long.BYTES];
+        record[0] = SESSIONS;
+        LONGS.set(record, 1, session.getMostSignificantBits());
+        LONGS.set(record, 1 + Long.BYTES, session.getLeastSignificantBits());
+        return record;
     }
 
     static UUID session(byte[] sessionRecord) {

@@ -213,16 +213,15 @@ final class CheckpointWriter {
     }
 
     private void put(KeyList keys, SegmentWriter writer, RecordFinder finder, MemTable table) {
+        byte[][] changedKeys = new byte[table.size()][];
         long[] hashes = new long[table.size()];
-        for (int change = 0; change < hashes.length; change++) {
-            byte[] key = table.key(change);
-            hashes[change] = index.hash(key, key.length);
-        }
+        Arrays.setAll(changedKeys, table::key);
+        Arrays.setAll(hashes, change -> index.hash(changedKeys[change], changedKeys[change].length));
         index.prefetch(hashes, hashes.length);
         List<byte[]> newKeys = new ArrayList<>();
         for (int change = 0; change < hashes.length; change++) {
             long hash = hashes[change];
-            byte[] key = table.key(change);
+            byte[] key = changedKeys[change];
             long slot = table.wasStored(change) ? index.findUnique(hash) : KeyIndex.NONE;
             if (slot == KeyIndex.NONE) {
                 slot = finder.slotOf(key, key.length, hash);
@@ -250,7 +249,7 @@ final class CheckpointWriter {
         }
         if (value == null) {
             if (isKnown) {
-                writer.put(key, MemTable.REMOVED);
+                writer.put(key, null);
                 keys.remove(key);
                 changes.remove(slot, hash);
                 changes.grow(-index.bytesAt(slot));

@@ -95,10 +95,6 @@ final class MemTable {
         return NONE;
     }
 
-    void put(byte[] key, byte[] value) {
-        put(key, value, false);
-    }
-
     /** @param isStored whether the key is known to exist on disk; see {@link #wasStored} */
     void put(byte[] key, byte[] value, boolean isStored) {
         int change = find(key);

@@ -25,11 +25,6 @@ final class RecordFinder {
         this.found = new Segment(file);
     }
 
-    /** Returns a copy of the key's value, or null if the key does not exist. */
-    byte @Nullable [] get(byte[] key) {
-        return get(key, Integer.MAX_VALUE);
-    }
-
     /** Returns a copy of the key's value truncated to {@code bytesMax}, or null if the key does not exist. */
     byte @Nullable [] get(byte[] key, int bytesMax) {
         if (slotOf(key, key.length, index.hash(key, key.length)) == KeyIndex.NONE) {

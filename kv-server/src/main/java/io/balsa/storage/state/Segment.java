@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a segment, which is a sequence of state records written by a checkpoint. Each key's latest record is live, and
@@ -75,17 +76,18 @@ public final class Segment {
 
     /** Writes a record at the target's current position. */
     static void write(ByteBuffer target, byte[] key, byte[] value, CRC32C crc) {
-        write(target, key, ByteBuffer.wrap(value), value == MemTable.REMOVED, crc);
+        write(target, key, value == MemTable.REMOVED ? null : ByteBuffer.wrap(value), crc);
     }
 
-    /** Writes a record with the remaining bytes of {@code value}, which must be empty for a removal. */
-    static void write(ByteBuffer target, byte[] key, ByteBuffer value, boolean isRemoval, CRC32C crc) {
+    /** Writes a record with the remaining bytes of {@code value}, or a removal if it is null. */
+    static void write(ByteBuffer target, byte[] key, @Nullable ByteBuffer value, CRC32C crc) {
         int start = target.position();
-        target.putInt(0)
-                .putShort((short) key.length)
-                .putInt(isRemoval ? REMOVED : value.remaining())
-                .put(key)
-                .put(value);
+        target.putInt(0).putShort((short) key.length);
+        if (value == null) {
+            target.putInt(REMOVED).put(key);
+        } else {
+            target.putInt(value.remaining()).put(key).put(value);
+        }
         target.putInt(start, checksum(target, start + KEY_SIZE_AT, target.position(), crc));
     }
 
@@ -239,8 +241,8 @@ public final class Segment {
         return value;
     }
 
-    /** Returns a view of the encoded current record, including its header. */
-    ByteBuffer record() {
-        return bytes.slice(at, recordBytes());
+    /** Appends the encoded current record, including its header, to {@code target}. */
+    void copyTo(ByteBuffer target) {
+        target.put(target.position(), bytes, at, recordBytes()).position(target.position() + recordBytes());
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
@@ -46,20 +47,11 @@ final class SegmentWriter {
         return buffer.clear().position(Segment.HEADER_BYTES);
     }
 
-    /** Appends a record, which is a removal if the value is {@link MemTable#REMOVED}, and returns its location. */
-    long put(byte[] key, byte[] value) {
-        return put(key, ByteBuffer.wrap(value), value == MemTable.REMOVED);
-    }
-
-    /** Appends a record with the remaining bytes of {@code value}, and returns its location. */
-    long put(byte[] key, ByteBuffer value) {
-        return put(key, value, false);
-    }
-
-    private long put(byte[] key, ByteBuffer value, boolean isRemoval) {
-        ensureCapacity(Segment.sizeOf(key, value.remaining()));
+    /** Appends a record with the remaining bytes of {@code value}, or a removal if it is null. Returns its location. */
+    long put(byte[] key, @Nullable ByteBuffer value) {
+        ensureCapacity(Segment.sizeOf(key, value == null ? 0 : value.remaining()));
         int at = segment.position();
-        Segment.write(segment, key, value, isRemoval, crc);
+        Segment.write(segment, key, value, crc);
         return Segment.location(number, at);
     }
 
@@ -67,7 +59,7 @@ final class SegmentWriter {
     long copy(Segment from) {
         ensureCapacity(from.recordBytes());
         int at = segment.position();
-        segment.put(from.record());
+        from.copyTo(segment);
         return Segment.location(number, at);
     }
 

@@ -99,7 +99,7 @@ public final class StoredState {
 
     /** Returns a copy of the key's value, or null if the key does not exist. */
     byte @Nullable [] get(byte[] key) {
-        return records.get(key);
+        return records.get(key, Integer.MAX_VALUE);
     }
 
     /** Returns the size that the key's record counts for in {@link #liveBytes}, or 0 if the key does not exist. */

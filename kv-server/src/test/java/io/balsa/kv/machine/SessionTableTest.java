@@ -12,6 +12,7 @@ import io.balsa.kv.TxnOperation;
 import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -74,6 +75,20 @@ class SessionTableTest {
         evictAll();
         assertThat(apply(next)).isInstanceOf(Outcome.Written.class);
         assertThat(apply(keyed)).isEqualTo(first);
+    }
+
+    @Test
+    void retryGetsAnOutcomeOfManyKilobytes() {
+        KvStateMachine roomy = new KvStateMachine(new MemoryState());
+        ByteBuffer value = ByteBuffer.wrap("large".repeat(2_000).getBytes(StandardCharsets.US_ASCII));
+        Command swap = new Command.Put(KEY, value, Precondition.NONE, true);
+        roomy.apply(1, CommandCodec.encode(swap));
+        ByteBuffer write = CommandCodec.encode(write(1, 1, 1, swap));
+
+        Outcome first = roomy.apply(2, write);
+
+        assertThat(((Outcome.Written) first).previous()).isNotNull();
+        assertThat(roomy.apply(3, write)).isEqualTo(first);
     }
 
     @Test

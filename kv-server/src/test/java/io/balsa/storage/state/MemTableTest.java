@@ -26,12 +26,12 @@ final class MemTableTest {
     @Test
     void overwriteDoesNotModifyPreviouslyReturnedArrays() {
         byte[] given = {1, 1};
-        table.put(key("a"), given);
+        table.put(key("a"), given, false);
         byte[] read = table.get(key("a"));
         Entries range = table.range(START, null, false);
         assertThat(range.next()).isTrue();
         byte[] scanned = range.value(Integer.MAX_VALUE);
-        table.put(key("a"), new byte[] {2, 2});
+        table.put(key("a"), new byte[] {2, 2}, false);
         assertThat(given).containsExactly(1, 1);
         assertThat(read).containsExactly(1, 1);
         assertThat(scanned).containsExactly(1, 1);
@@ -42,9 +42,9 @@ final class MemTableTest {
     void overwriteDoesNotModifyTheCallersArrays() {
         byte[] first = {1, 1};
         byte[] longer = {2, 2, 2};
-        table.put(key("a"), first);
-        table.put(key("a"), longer);
-        table.put(key("a"), new byte[] {3, 3, 3});
+        table.put(key("a"), first, false);
+        table.put(key("a"), longer, false);
+        table.put(key("a"), new byte[] {3, 3, 3}, false);
         assertThat(longer).containsExactly(2, 2, 2);
         assertThat(table.get(key("a"))).containsExactly(3, 3, 3);
     }
@@ -52,11 +52,11 @@ final class MemTableTest {
     @Test
     void removedKeyIsDistinguishedFromAnEmptyValue() {
         byte[] key = key("a");
-        table.put(key, new byte[0]);
+        table.put(key, new byte[0], false);
         assertThat(table.get(key)).hasSize(0).isNotSameAs(MemTable.REMOVED);
-        table.put(key, MemTable.REMOVED);
+        table.put(key, MemTable.REMOVED, false);
         assertThat(table.get(key)).isSameAs(MemTable.REMOVED);
-        table.put(key, new byte[0]);
+        table.put(key, new byte[0], false);
         assertThat(table.get(key)).hasSize(0).isNotSameAs(MemTable.REMOVED);
         assertThat(table.isRemoval(0)).isFalse();
     }
@@ -68,9 +68,9 @@ final class MemTableTest {
         byte[] other = key("a");
         assertThat(table.get(other)).isNull();
         assertThat(table.get(one)).isNull();
-        table.put(one, new byte[] {1});
+        table.put(one, new byte[] {1}, false);
         assertThat(table.get(other)).containsExactly(1);
-        table.put(other, new byte[] {2});
+        table.put(other, new byte[] {2}, false);
         assertThat(table.get(one)).containsExactly(2);
         assertThat(table.bytes()).isEqualTo(1 + 96 + 1);
     }
@@ -94,7 +94,7 @@ final class MemTableTest {
                 byte[] value = new byte[random.nextInt(3)];
                 random.nextBytes(value);
                 value = random.nextInt(5) == 0 ? MemTable.REMOVED : value;
-                table.put(key, value);
+                table.put(key, value, false);
                 model.put(key, value);
             }
             byte[] expected = model.get(key);
@@ -119,7 +119,7 @@ final class MemTableTest {
                 byte[] value = new byte[random.nextInt(random.nextInt(100) == 0 ? 300_000 : 600)];
                 random.nextBytes(value);
                 model.put(key, random.nextInt(8) == 0 ? MemTable.REMOVED : value);
-                table.put(key, model.get(key));
+                table.put(key, model.get(key), false);
                 if (step == keys) {
                     assertThat(table.range(START, null, true).next()).isTrue(); // From here on it stays sorted.
                 }
@@ -162,7 +162,7 @@ final class MemTableTest {
                                 default -> random.nextInt(keys);
                             });
             model.add(key);
-            table.put(key, key);
+            table.put(key, key, false);
         }
         for (int start = 0; start <= 2 * keys; start++) {
             for (int length = 0; length <= 3; length++) {
@@ -191,7 +191,7 @@ final class MemTableTest {
     @Test
     void memoryForARepeatedlyGrowingValueStaysLinearInItsFinalSize() {
         for (int length = 1; length <= 10_000; length++) {
-            table.put(key("a"), new byte[length]);
+            table.put(key("a"), new byte[length], false);
         }
         assertThat(table.bytes()).isBetween(10_000L, 70_000L);
     }

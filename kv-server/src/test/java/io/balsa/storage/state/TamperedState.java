@@ -31,7 +31,7 @@ public final class TamperedState {
                 Segments segments = new Segments(dbi, tables);
                 Segments.Contents contents = segments.read(txn, KeyIndex.FULL_HASH_MASK);
                 byte[] value = new RecordFinder(tables.file(), contents.index(), number -> segments.get(txn, number))
-                        .get(record);
+                        .get(record, Integer.MAX_VALUE);
                 if (value == null) {
                     throw new AssertionError(key + " is not in " + state);
                 }
@@ -40,8 +40,8 @@ public final class TamperedState {
                     throw new AssertionError("no hash in " + state);
                 }
                 SegmentWriter writer = new SegmentWriter(dbi, tables, txn, contents.next(), SegmentWriter.newBuffer());
-                writer.put(record, value);
-                writer.put(Reference.hashRecord(), MemTable.REMOVED);
+                writer.put(record, ByteBuffer.wrap(value));
+                writer.put(Reference.hashRecord(), null);
                 writer.end();
                 txn.commit();
             }

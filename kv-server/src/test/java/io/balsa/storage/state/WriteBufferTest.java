@@ -227,7 +227,7 @@ final class WriteBufferTest {
         byte[] value = new byte[1 << 20];
         table.putBuffered(key, value, true, value.length);
         for (int i = 0; i < 150; i++) { // A heavy load even when spread over 30 seconds.
-            table.put(key, value);
+            table.put(key, value, false);
         }
         CheckpointDeferral deferral = new CheckpointDeferral(TABLE_BYTES, BUFFER_BYTES);
         assertThat(deferral.allows(table, 0, SECONDS.toNanos(29), SECONDS.toNanos(4), 1))
