@@ -76,8 +76,8 @@ public final class LeaseClock {
         lastClockMillis = stateMachine.leaseClockMillis();
         long millisToNextExpiry = stateMachine.millisToNextExpiry();
         if (!raft.isLeader()) {
-            boolean shouldRun = raft.leader() != null && millisToNextExpiry != Long.MAX_VALUE;
-            hold.follow(elapsedNanos, shouldRun ? countedNanos : elapsedNanos);
+            boolean hasLeases = millisToNextExpiry != Long.MAX_VALUE;
+            hold.follow(elapsedNanos, raft.leader() == null ? elapsedNanos : countedNanos, hasLeases);
             hold.release();
             // Discard the elapsed time that has not been replicated yet. The next leader may count the same period, and
             // counting it twice would expire leases early.

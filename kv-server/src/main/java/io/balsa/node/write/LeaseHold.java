@@ -91,10 +91,12 @@ public final class LeaseHold {
      * Charges the leader's holds to this follower's budget too, so that a change of leader does not renew it.
      *
      * @param countedNanos how far the lease clock has advanced during the elapsed time
+     * @param hasLeases false renews the budget, because the last lease's final second is never replicated, which would
+     *     look like a hold
      */
-    void follow(long elapsedNanos, long countedNanos) {
+    void follow(long elapsedNanos, long countedNanos, boolean hasLeases) {
         long left = budgetNanos - elapsedNanos + countedNanos + countedNanos / REFILL_DIVISOR;
-        budgetNanos = Math.max(0, Math.min(BUDGET_NANOS_MAX, left));
+        budgetNanos = hasLeases ? Math.max(0, Math.min(BUDGET_NANOS_MAX, left)) : BUDGET_NANOS_MAX;
     }
 
     /** Stops waiting for reconnections, because no client has a lease, or another server serves them. */

@@ -17,6 +17,7 @@ import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
 import io.balsa.node.write.LeaseHold;
 import io.balsa.raft.Envelope;
+import io.balsa.raft.LogEntry;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
@@ -193,6 +194,27 @@ final class LeaseClockTest {
         assertThat(isAlive(lease)).isFalse();
     }
 
+    /** A leader replicates no time for a lease that is alone and ends within a second. */
+    @Test
+    void shortLeasesDoNotUseUpTheBudgetOfAFollower() {
+        long term = loop.status().term() + 1;
+        for (int i = 0; i < 100; i++) {
+            replicate(term, new LeaseCommand.Grant(2_000));
+            long lease = stateMachine.revision();
+            for (int passed = 0; passed < 500; passed += TURN_MILLIS) {
+                millis += TURN_MILLIS;
+                follow(term);
+            }
+            replicate(term, new LeaseCommand.Revoke(lease));
+            assertThat(stateMachine.millisToNextExpiry()).isEqualTo(Long.MAX_VALUE);
+        }
+        lead();
+        long lease = grant(2_000);
+        lag();
+        pass(30_000);
+        assertThat(isAlive(lease)).isTrue();
+    }
+
     @Test
     void clientsGetFiveSecondsToReconnectAfterAnOutage() {
         long lease = grant(1_000);
@@ -269,8 +291,17 @@ final class LeaseClockTest {
     }
 
     private void follow(long term) {
-        Message heartbeat = new Message.AppendEntries(term, log.last(), List.of(), 0, 0);
-        loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, heartbeat)))));
+        receive(new Message.AppendEntries(term, log.last(), List.of(), 0, 0));
+    }
+
+    private void replicate(long term, Command command) {
+        LogEntry entry = new LogEntry(log.last().index() + 1, term, CommandCodec.encode(command));
+        receive(new Message.AppendEntries(term, log.last(), List.of(entry), entry.index(), 0));
+        loop.turn(List.of());
+    }
+
+    private void receive(Message message) {
+        loop.turn(List.of(node -> node.receive(List.of(new Envelope(new NodeId(2), SELF, message)))));
     }
 
     /** The leader in between may have counted the same period. */
