@@ -56,8 +56,8 @@ final class StepDownBugs {
                                 "recipes.StepDownTest.requestNeedsThePermissionOfAForcedRelease")
                         .by(
                                 "api/lease/StepDownService.java",
-                                "read(exchange, new Query.QueueEntry(request.fence()), permitted -> write.run());",
-                                "write.run();"),
+                                "same permissions on the holder's lease as the request.\n",
+                                "same permissions on the holder's lease as the request.\n write.run(); if (false)\n"),
                 tested("the client ignores a step-down", CATEGORY, CLIENT_SIMULATION)
                         .by(ELECTION, "() -> giveWay(won)", "() -> {}"));
     }
