@@ -131,9 +131,12 @@ public class ClusterBenchmark {
         try {
             step.run();
         } catch (Exception failure) {
-            try (AutoCloseable unused = this::close) {
-                throw failure;
+            try {
+                close();
+            } catch (IOException | RuntimeException alsoFailed) {
+                failure.addSuppressed(alsoFailed);
             }
+            throw failure;
         }
     }
 }
