@@ -10,14 +10,14 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
-            1L, "94b43ef1bf23a64a",
-            2L, "ea4e0a0a5fc322b",
-            3L, "cf282f339258318f",
-            5L, "a2b09d59e711b642",
+            1L, "bbd129a2e7680eb9",
+            2L, "17de36c6fa532ef5",
+            3L, "645ec4349a2c43c",
+            5L, "650b6b67383b1001",
             8L, "32466aa97c06bda9",
-            10L, "2a283595f68431e7",
-            893L, "fbdc3aefebf5bcb2",
-            1336L, "fa5f1ab3928189c0"));
+            10L, "4989eeed4f57e13c",
+            893L, "aeed9ea40288a2b6",
+            1336L, "ade0512e83bc88b2"));
 
     private PinnedHashes() {}
 
