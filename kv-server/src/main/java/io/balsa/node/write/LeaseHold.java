@@ -71,6 +71,7 @@ public final class LeaseHold {
     }
 
     /** Returns the part of the elapsed time that counts toward expiry. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the Raft thread writes.
     long discount(long nowNanos, long elapsedNanos) {
         if (lags(nowNanos)) {
             // Lasts until the next probe can show whether the loops still lag.
