@@ -12,6 +12,7 @@ import io.balsa.kv.MemoryState;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,13 +167,16 @@ final class LockHistoryTest {
         }
     }
 
+    /** Returns the heap use at the end of a collection. The current use would include the allocation buffers of other threads. */
     private static long liveHeapBytes() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) { // The serial collector compacts completely only every fourth time.
             System.gc();
-            least = Math.min(
-                    least,
-                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+            long used = ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getType() == MemoryType.HEAP)
+                    .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                    .sum();
+            least = Math.min(least, used);
         }
         return least;
     }
