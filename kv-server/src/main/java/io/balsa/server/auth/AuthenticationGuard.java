@@ -3,18 +3,15 @@ package io.balsa.server.auth;
 import io.balsa.kv.Access;
 import io.balsa.kv.Query;
 import io.balsa.node.Consistency;
-import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
-import io.balsa.node.Refusal;
-import io.balsa.node.WriteRequest;
-import io.balsa.node.WriteResult;
+import io.balsa.server.cluster.LeaderlessGuard;
 import java.util.function.Consumer;
 
 /**
  * Keeps a server that was started with {@code --auth} from serving data before the leader has turned authentication on.
  */
-public final class AuthenticationGuard extends DelegatingNode {
+public final class AuthenticationGuard extends LeaderlessGuard {
     public AuthenticationGuard(Node node) {
         super(node);
     }
@@ -24,13 +21,8 @@ public final class AuthenticationGuard extends DelegatingNode {
     }
 
     @Override
-    public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        if (isPending(node.access())) {
-            reply.accept(new WriteResult.NotApplied(
-                    Refusal.NO_LEADER, null, node.status().term()));
-        } else {
-            node.write(request, reply);
-        }
+    protected boolean isClosed() {
+        return isPending(node.access());
     }
 
     /**
@@ -39,16 +31,6 @@ public final class AuthenticationGuard extends DelegatingNode {
      */
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
-        node.read(
-                query,
-                consistency,
-                timeoutMillis,
-                isPending(node.access()) ? result -> reply.accept(unlessPending(result)) : reply);
-    }
-
-    private ReadResult unlessPending(ReadResult result) {
-        return isPending(node.access())
-                ? new ReadResult.Refused(Refusal.NO_LEADER, null, node.status().term())
-                : result;
+        node.read(query, consistency, timeoutMillis, isClosed() ? unlessClosed(reply) : reply);
     }
 }

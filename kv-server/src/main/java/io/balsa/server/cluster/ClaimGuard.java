@@ -1,15 +1,10 @@
 package io.balsa.server.cluster;
 
-import io.balsa.kv.Query;
 import io.balsa.node.ChangeResult;
-import io.balsa.node.Consistency;
-import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
-import io.balsa.node.WriteRequest;
-import io.balsa.node.WriteResult;
 import io.balsa.raft.MembershipChange;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -18,7 +13,7 @@ import java.util.function.Consumer;
  * Makes a server appear to have no leader during a {@link MemberClaim}. Both client ports then reject requests, fail
  * their readiness probes and report the outage to watches.
  */
-public final class ClaimGuard extends DelegatingNode {
+public final class ClaimGuard extends LeaderlessGuard {
     private final BooleanSupplier isClaimed;
 
     public ClaimGuard(Node node, BooleanSupplier isClaimed) {
@@ -29,49 +24,27 @@ public final class ClaimGuard extends DelegatingNode {
     @Override
     public NodeStatus status() {
         NodeStatus status = node.status();
-        return isClaimed.getAsBoolean()
+        return isClosed()
                 ? status.with(new NodeStatus.Leadership(
                         "follower", status.term(), null, status.leadership().changes()))
                 : status;
     }
 
     @Override
-    public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        if (isClaimed.getAsBoolean()) {
-            reply.accept(new WriteResult.NotApplied(
-                    Refusal.NO_LEADER, null, node.status().term()));
-        } else {
-            node.write(request, reply);
-        }
-    }
-
-    @Override
-    public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
-        if (isClaimed.getAsBoolean()) {
-            reply.accept(refusedRead());
-        } else {
-            node.read(query, consistency, timeoutMillis, reply);
-        }
+    protected boolean isClosed() {
+        return isClaimed.getAsBoolean();
     }
 
     /** Also rejects a wait that began before the claim, because the lock passes to it when the holder's lease expires. */
     @Override
     public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
-        node.awaitLock(
-                lease,
-                keepsQueueEntry,
-                timeoutMillis,
-                result -> reply.accept(isClaimed.getAsBoolean() ? refusedRead() : result));
-    }
-
-    private ReadResult refusedRead() {
-        return new ReadResult.Refused(Refusal.NO_LEADER, null, node.status().term());
+        node.awaitLock(lease, keepsQueueEntry, timeoutMillis, unlessClosed(reply));
     }
 
     @Override
     public void change(
             MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
-        if (isClaimed.getAsBoolean()) {
+        if (isClosed()) {
             reply.accept(new ChangeResult.NotApplied(
                     Refusal.NO_LEADER, null, node.status().term()));
         } else {
