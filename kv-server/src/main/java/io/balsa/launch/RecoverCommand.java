@@ -16,14 +16,11 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code balsa recover}: turns a surviving data directory into a new single-node cluster after a permanent loss of
@@ -55,13 +52,8 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 success, 2 usage error, 4 the directory cannot be used."
         })
-public final class RecoverCommand implements Callable<Integer> {
-    private static final int EXIT_UNUSABLE = 4;
+public final class RecoverCommand extends OfflineCommand {
     private static final long READ_BYTES = 1 << 20;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Set by picocli.
-    private CommandSpec spec;
 
     @Option(
             names = "--data-dir",
@@ -112,8 +104,7 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             return 0;
         } catch (IOException | StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + SingleNodeCluster.describe(failure));
-            return EXIT_UNUSABLE;
+            return unusable("", failure);
         }
     }
 
@@ -182,8 +173,7 @@ public final class RecoverCommand implements Callable<Integer> {
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;
         cluster.convert(store, machine, revisions, firstRevision, term);
         IncompleteMarker.RECOVER.clear(directory.path());
-        SingleNodeCluster.warnOfRevocations(
-                spec.commandLine().getErr(), machine.access(), "this server's last log entry");
+        SingleNodeCluster.warnOfRevocations(err(), machine.access(), "this server's last log entry");
         revisions.report(out, firstRevision);
         out.println("Keep the other servers' data and all quarantined stores until you have checked the new cluster.");
         cluster.printStartInstructions(out, directory.node(), dataDirectory);

@@ -21,16 +21,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa restore}: creates the data directory of a new cluster's first server from a backup. */
 @Command(
@@ -53,14 +50,9 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 success, 2 usage error, 4 the backup or the directory cannot be used."
         })
-public final class RestoreCommand implements Callable<Integer> {
-    private static final int EXIT_UNUSABLE = 4;
+public final class RestoreCommand extends OfflineCommand {
     /** The first Raft term of the new cluster. */
     private static final long TERM = 1;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Set by picocli.
-    private CommandSpec spec;
 
     @ParentCommand
     private @Nullable StandardStreams streams;
@@ -113,15 +105,14 @@ public final class RestoreCommand implements Callable<Integer> {
                             + backup.head().index() + ", as of "
                             + backup.head().time());
                     out.println(contents.describe());
-                    backup.head().warning().ifPresent(spec.commandLine().getErr()::println);
+                    backup.head().warning().ifPresent(err()::println);
                 }
                 return 0;
             }
             restore(source, out);
             return 0;
         } catch (IOException | SnapshotDecoder.RefusedException | StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + source.name() + ": " + SingleNodeCluster.describe(failure));
-            return EXIT_UNUSABLE;
+            return unusable(source.name() + ": ", failure);
         }
     }
 
@@ -136,7 +127,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Optional<String> advice;
         try (BackupReader backup = source.open(streams)) {
             BackupHead head = backup.head();
-            head.warning().ifPresent(spec.commandLine().getErr()::println);
+            head.warning().ifPresent(err()::println);
             cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
             Access access;
             try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {
@@ -150,13 +141,11 @@ public final class RestoreCommand implements Callable<Integer> {
                 }
                 target.commit();
             }
-            SingleNodeCluster.warnOfRevocations(
-                    spec.commandLine().getErr(), access, "the backup (" + head.time() + ")");
+            SingleNodeCluster.warnOfRevocations(err(), access, "the backup (" + head.time() + ")");
         }
         revisions.report(out, firstRevision);
         advice.ifPresent(out::println);
-        ServiceUserCheck.ownerWarning(dataDirectory)
-                .ifPresent(spec.commandLine().getErr()::println);
+        ServiceUserCheck.ownerWarning(dataDirectory).ifPresent(err()::println);
         cluster.printStartInstructions(out, node, dataDirectory);
     }
 

@@ -5,11 +5,8 @@ import io.balsa.node.StorageException;
 import io.balsa.storage.Shrink;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa shrink}: returns the unused space in a stopped server's files to the file system. */
 @Command(
@@ -27,13 +24,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit codes: 0 success, 2 usage error, 4 the directory cannot be used."
         })
-public final class ShrinkCommand implements Callable<Integer> {
-    private static final int EXIT_UNUSABLE = 4;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Set by picocli.
-    private CommandSpec spec;
-
+public final class ShrinkCommand extends OfflineCommand {
     @Option(
             names = "--data-dir",
             required = true,
@@ -53,8 +44,7 @@ public final class ShrinkCommand implements Callable<Integer> {
                             + (result.liveBytes() >> 20) + " MiB of live data");
             return 0;
         } catch (IOException | StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + SingleNodeCluster.describe(failure));
-            return EXIT_UNUSABLE;
+            return unusable("", failure);
         }
     }
 }
