@@ -100,15 +100,7 @@ public final class LmdbJournal implements AutoCloseable {
         }
         Scrub.journal(path); // Verify the entire small file, because a corrupt page can crash LMDB.
         Env<ByteBuffer> env = Environments.open(path, MAP_BYTES, MAP_BYTES, EnvFlags.MDB_NOTLS);
-        try {
-            return new LmdbJournal(env, file, warnings);
-        } catch (LmdbException failure) {
-            env.close();
-            throw Environments.failed(file, "opening the file", failure);
-        } catch (RuntimeException failure) {
-            env.close();
-            throw failure;
-        }
+        return Environments.handOver(env, file, () -> new LmdbJournal(env, file, warnings));
     }
 
     private Election read(ByteBuffer stored) {

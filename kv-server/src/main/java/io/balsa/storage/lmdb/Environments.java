@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
@@ -67,6 +68,16 @@ public final class Environments {
                 }
                 size /= 2;
             }
+        }
+    }
+
+    /** Creates the object that takes over a newly opened environment. Closes the environment if that fails. */
+    public static <T> T handOver(Env<ByteBuffer> env, Path file, Supplier<T> owner) {
+        try {
+            return owner.get();
+        } catch (RuntimeException failure) {
+            env.close();
+            throw failure instanceof LmdbException lmdb ? failed(file, "opening the file", lmdb) : failure;
         }
     }
 

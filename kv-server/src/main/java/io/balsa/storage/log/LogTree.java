@@ -100,15 +100,7 @@ final class LogTree implements AutoCloseable {
     static LogTree open(Path file, long mapBytes, int blockBytes, long verifiedBytes) {
         MetaPages.verify(file);
         Env<ByteBuffer> env = Environments.open(file.resolveSibling(""), mapBytes);
-        try {
-            return new LogTree(env, file, blockBytes, verifiedBytes);
-        } catch (LmdbException failure) {
-            env.close();
-            throw Environments.failed(file, "opening the file", failure);
-        } catch (RuntimeException failure) {
-            env.close();
-            throw failure;
-        }
+        return Environments.handOver(env, file, () -> new LogTree(env, file, blockBytes, verifiedBytes));
     }
 
     long mapBytes() {

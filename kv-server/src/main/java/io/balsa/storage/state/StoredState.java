@@ -86,15 +86,7 @@ public final class StoredState {
         StateLayout layout = new StateLayout(directory.resolve(FILE));
         MetaPages.verify(layout.file());
         Env<ByteBuffer> env = Environments.open(directory, options.mapBytes());
-        try {
-            return new StoredState(env, layout, known, options);
-        } catch (LmdbException failure) {
-            env.close();
-            throw Environments.failed(layout.file(), "opening the file", failure);
-        } catch (RuntimeException failure) {
-            env.close();
-            throw failure;
-        }
+        return Environments.handOver(env, layout.file(), () -> new StoredState(env, layout, known, options));
     }
 
     /** Returns a copy of the key's value, or null if the key does not exist. */
