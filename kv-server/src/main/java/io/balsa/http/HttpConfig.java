@@ -66,7 +66,7 @@ public record HttpConfig(
                 perClient);
     }
 
-    public HttpConfig withLimits(int connections, ClientLimits limits) {
+    public HttpConfig withLimits(int connections, ClientLimits limits, long idleMillis) {
         return new HttpConfig(
                 host,
                 port,
@@ -76,21 +76,7 @@ public record HttpConfig(
                 responseBytesMax,
                 headMillisMax,
                 bodyMillisMax,
-                idleMillisMax,
+                idleMillis,
                 limits);
-    }
-
-    public HttpConfig withIdleMillisMax(long millis) {
-        return new HttpConfig(
-                host,
-                port,
-                connectionsMax,
-                inFlightRequestsMax,
-                inFlightBytesMax,
-                responseBytesMax,
-                headMillisMax,
-                bodyMillisMax,
-                millis,
-                perClient);
     }
 }

@@ -67,12 +67,7 @@ public record JsonObject(Map<String, Object> values) {
 
     /** Returns the scalar elements of the array {@code name}. */
     public List<String> texts(String name) {
-        return values.get(name) instanceof List<?> items
-                ? items.stream()
-                        .filter(String.class::isInstance)
-                        .map(String.class::cast)
-                        .toList()
-                : List.of();
+        return elements(name, String.class);
     }
 
     /** Decodes a base64 field, which is empty if it is absent. Throws IllegalArgumentException if it is malformed. */
@@ -85,11 +80,12 @@ public record JsonObject(Map<String, Object> values) {
     }
 
     public List<JsonObject> objects(String name) {
+        return elements(name, JsonObject.class);
+    }
+
+    private <T> List<T> elements(String name, Class<T> type) {
         return values.get(name) instanceof List<?> items
-                ? items.stream()
-                        .filter(JsonObject.class::isInstance)
-                        .map(JsonObject.class::cast)
-                        .toList()
+                ? items.stream().filter(type::isInstance).map(type::cast).toList()
                 : List.of();
     }
 

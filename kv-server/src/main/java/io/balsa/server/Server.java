@@ -434,8 +434,7 @@ public final class Server implements AutoCloseable {
     private HttpConfig httpConfig() {
         int connectionsMax = host.connectionsMax(config);
         return HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes())
-                .withLimits(connectionsMax, config.perClient().within(connectionsMax))
-                .withIdleMillisMax(config.idleMillisMax());
+                .withLimits(connectionsMax, config.perClient().within(connectionsMax), config.idleMillisMax());
     }
 
     private void manageTokens() throws IOException {

@@ -121,9 +121,18 @@ record Hello(
 
     /** Returns a copy of this hello that rejects {@code dialler}. */
     Hello rejecting(NodeId dialler, String reason) {
+        return copy(dialler, reason, "", clusterUuid);
+    }
+
+    /** Returns a copy that older releases can read. */
+    Hello withoutClusterUuid() {
+        return copy(to, rejection, processId, null);
+    }
+
+    private Hello copy(NodeId recipient, String reason, String process, @Nullable String uuid) {
         return new Hello(
                 from,
-                dialler,
+                recipient,
                 clusterId,
                 dataDirectoryId,
                 raftAddress,
@@ -133,26 +142,8 @@ record Hello(
                 dialsBack,
                 commandVersion,
                 reason,
-                "",
-                clusterUuid);
-    }
-
-    /** Returns a copy that older releases can read. */
-    Hello withoutClusterUuid() {
-        return new Hello(
-                from,
-                to,
-                clusterId,
-                dataDirectoryId,
-                raftAddress,
-                httpUrl,
-                expectedDirectoryId,
-                lastLogIndex,
-                dialsBack,
-                commandVersion,
-                rejection,
-                processId,
-                null);
+                process,
+                uuid);
     }
 
     /** Returns whether the sender would repeat this hello with its cluster UUID. */

@@ -23,7 +23,7 @@ class ClientLimitsTest {
     private static TestServer server(int connections, long requestsPerSecond, long bytesPerSecond) {
         return new TestServer(
                 HttpConfig.localhost(0)
-                        .withLimits(100, new ClientLimits(connections, requestsPerSecond, bytesPerSecond)),
+                        .withLimits(100, new ClientLimits(connections, requestsPerSecond, bytesPerSecond), 60_000),
                 1);
     }
 

@@ -23,7 +23,7 @@ final class ConnectionReserveTest {
     private static final String REFUSED = "\"code\":\"too_many_connections\"";
 
     private final TestServer server =
-            new TestServer(HttpConfig.localhost(0).withLimits(2, new ClientLimits(3, 0, 0)), 1);
+            new TestServer(HttpConfig.localhost(0).withLimits(2, new ClientLimits(3, 0, 0), 60_000), 1);
     private final List<RawConnection> wires = new ArrayList<>();
     private String clusterHeader = "";
 

@@ -7,6 +7,7 @@ import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.audit.AuditLog;
+import io.balsa.health.Location;
 import io.balsa.health.Vitals;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
@@ -139,7 +140,15 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         () -> null,
                         () -> vitals,
                         id -> node.commandVersion),
-                new LocalSettings("d1", false, () -> null),
+                new LocalSettings(
+                        "d1",
+                        false,
+                        () -> null,
+                        null,
+                        Location.UNKNOWN,
+                        Map.of(),
+                        () -> 0,
+                        HttpConfig.CONNECTIONS_DEFAULT),
                 new StoreView(
                                 () -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096, DiskUsage.UNKNOWN),
                                 () -> spaceAlarm)

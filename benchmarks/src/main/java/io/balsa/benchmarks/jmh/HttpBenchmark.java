@@ -9,10 +9,13 @@ import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.backup.Backups;
 import io.balsa.benchmarks.load.Keys;
+import io.balsa.health.Location;
+import io.balsa.health.Vitals;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.journal.Election;
 import io.balsa.journal.JournalQuery;
+import io.balsa.kv.CommandVersions;
 import io.balsa.lockhistory.LockHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -32,6 +35,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +129,24 @@ public class HttpBenchmark {
                 HttpConfig.localhost(0),
                 meters,
                 new Api(
-                        new ClusterView("benchmark", node, id -> null, () -> null),
-                        new LocalSettings("", false, () -> null),
+                        new ClusterView(
+                                () -> "benchmark",
+                                () -> "",
+                                node,
+                                id -> null,
+                                () -> null,
+                                () -> null,
+                                () -> Vitals.INITIAL,
+                                id -> CommandVersions.NEWEST),
+                        new LocalSettings(
+                                "",
+                                false,
+                                () -> null,
+                                null,
+                                Location.UNKNOWN,
+                                Map.of(),
+                                () -> 0,
+                                HttpConfig.CONNECTIONS_DEFAULT),
                         new StoreView(
                                 () -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0, DiskUsage.UNKNOWN), SpaceStatus.UNLIMITED),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Result.NoTarget("alone")),

@@ -1,7 +1,6 @@
 package io.balsa.api.support;
 
 import io.balsa.health.Vitals;
-import io.balsa.kv.CommandVersions;
 import io.balsa.node.Node;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -28,19 +27,6 @@ public record ClusterView(
         Supplier<@Nullable String> claimedBy,
         Supplier<Vitals> vitals,
         ToIntFunction<NodeId> commandVersion) {
-
-    public ClusterView(
-            String id, Node node, Function<NodeId, @Nullable String> httpUrl, Supplier<@Nullable NodeId> removedBy) {
-        this(
-                () -> id,
-                () -> "",
-                node,
-                httpUrl,
-                removedBy,
-                () -> null,
-                () -> Vitals.INITIAL,
-                server -> CommandVersions.NEWEST);
-    }
 
     /** Returns whether all members support a command version. */
     boolean supports(int version) {

@@ -1,7 +1,6 @@
 package io.balsa.api.support;
 
 import io.balsa.health.Location;
-import io.balsa.http.HttpConfig;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -30,17 +29,5 @@ public record LocalSettings(
         int connectionsMax) {
     public LocalSettings {
         shared = Collections.unmodifiableMap(new TreeMap<>(shared));
-    }
-
-    public LocalSettings(String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {
-        this(
-                directoryId,
-                hasAuthSetting,
-                certificateExpiry,
-                null,
-                Location.UNKNOWN,
-                Map.of(),
-                () -> 0,
-                HttpConfig.CONNECTIONS_DEFAULT);
     }
 }
