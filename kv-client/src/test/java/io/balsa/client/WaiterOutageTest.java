@@ -189,6 +189,25 @@ final class WaiterOutageTest {
         assertThat(again.get().isAlive()).isTrue();
     }
 
+    @Test
+    void acquireWithoutAWaitRepeatsItsRequestOnceAndOnlyAfterTheClientsOwnRelease() throws Exception {
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        acquired.get().close();
+        run(60_000, request -> NO_LEADER);
+        client.rest().forEach(request -> request.respond(NO_LEADER));
+
+        CompletableFuture<Held> again = lock().acquireAsync(Duration.ZERO);
+        client.next("/v1/locks").respond(granted(202, "lease"));
+        List<Sent> releases = run(20, request -> null);
+        assertThat(releases).isNotEmpty().noneMatch(request -> request.target.startsWith("/v1/locks"));
+        releases.forEach(request -> request.respond(REVOKED));
+        client.next("/v1/locks").respond(granted(202, "lease"));
+
+        assertThat(run(100, request -> REVOKED)).noneMatch(request -> request.target.startsWith("/v1/locks"));
+        assertThat(again).failsWithin(FOREVER).withThrowableThat().withMessageContaining("not acquired within");
+    }
+
     /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
     @Test
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
@@ -278,6 +297,17 @@ final class WaiterOutageTest {
         run(1_000, this::onceFree);
 
         assertThat(held.isAlive()).isTrue();
+    }
+
+    @Test
+    void holderSendsFewRequestsUntilItsLossIsNear() throws Exception {
+        ttlMillis = 600_000;
+        CompletableFuture<Held> acquired = lock().acquireAsync(FOREVER);
+        client.next("/v1/locks").respond(granted(201, "fence"));
+        assertThat(acquired.get().isAlive()).isTrue();
+        run(200_000, request -> NO_LEADER);
+
+        assertThat(run(100_000, request -> NO_LEADER)).hasSizeBetween(25, 150);
     }
 
     @ParameterizedTest

@@ -216,6 +216,42 @@ final class LeaseClockTest {
     }
 
     @Test
+    void followerRegainsItsBudgetWhileTheLeadersClockRuns() {
+        grant(3_600_000);
+        List<Runnable> queued = lag();
+        pass(50_000);
+        catchUp(queued);
+        long term = loop.status().term() + 1;
+        for (int i = 0; i < 1_600; i++) {
+            millis += 500;
+            replicate(term, new LeaseCommand.Elapsed(500));
+        }
+        lead();
+        long lease = grant(2_000);
+        lag();
+        pass(18_000);
+        assertThat(isAlive(lease)).isTrue();
+        pass(6_000);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void longOutageLeavesTheBudgetForTheReconnections() {
+        long lease = grant(1_000);
+        receive(new Message.RequestVote(loop.status().term() + 1, log.last(), true));
+        for (int passed = 0; passed < 60_000; passed += TURN_MILLIS) {
+            millis += TURN_MILLIS;
+            loop.turn(List.of());
+        }
+        assertThat(loop.status().leader()).isNull();
+        lead();
+        pass(4_500);
+        assertThat(isAlive(lease)).isTrue();
+        pass(1_000);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
     void clientsGetFiveSecondsToReconnectAfterAnOutage() {
         long lease = grant(1_000);
         loop.leaseClock.setPaused(true);
