@@ -74,7 +74,9 @@ final class ConfigImportListener implements SmartApplicationListener {
     public void onApplicationEvent(ApplicationEvent event) {
         Startup current = startup;
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
-            startup(prepared.getEnvironment(), prepared.getSpringApplication()).update(true);
+            Startup last = startup(prepared.getEnvironment(), prepared.getSpringApplication());
+            last.update(true);
+            last.processors.finish();
         } else if (event instanceof ApplicationContextInitializedEvent initialized && current != null) {
             current.isOver = true;
             ConfigImportLifecycle.attach(initialized.getApplicationContext(), current.processors, current.lifecycle);
@@ -146,8 +148,10 @@ final class ConfigImportListener implements SmartApplicationListener {
                 return;
             }
             Version seen = loaded;
+            List<?> now = settings();
+            boolean hasOtherClient = !settings.isEmpty() && !now.get(0).equals(settings.get(0));
             // A postponed run needs the files as they were before its successors have wrapped them.
-            if (processors.hasPostponed() || !settings().equals(settings)) {
+            if (processors.hasPostponed() || !now.equals(settings)) {
                 discard();
             } else if (!lacksFiles || (imported == null && !isFinal)) {
                 return;
@@ -155,7 +159,7 @@ final class ConfigImportListener implements SmartApplicationListener {
             lacksFiles = !tryToLoad(isFinal);
             String[] profiles = environment.getActiveProfiles();
             if (!lacksFiles) {
-                processors.catchUp(seen, loaded);
+                processors.catchUp(seen, loaded, hasOtherClient);
             }
             boolean hasOtherProfiles = !Arrays.equals(profiles, environment.getActiveProfiles());
             settings = hasOtherProfiles ? List.of() : settings();
@@ -183,7 +187,10 @@ final class ConfigImportListener implements SmartApplicationListener {
             }
         }
 
-        /** Returns what the loading depends on. The files cannot change that, so their own properties are left out. */
+        /**
+         * Returns what the loading depends on, starting with the client's settings. The files cannot change that, so their
+         * own properties are left out. The endpoints stay, because a post-processor may replace those of another cluster.
+         */
         private List<?> settings() {
             Map<String, String> local = new HashMap<>();
             for (String prefix : List.of("balsa", "spring.ssl")) {
@@ -192,7 +199,9 @@ final class ConfigImportListener implements SmartApplicationListener {
                         .ifBound(values -> values.forEach((name, value) -> local.put(letters(prefix + name), value)));
             }
             local.keySet().removeIf(CLIENT_SETTINGS.asMatchPredicate().negate());
-            loaded.definitions().keySet().forEach(name -> local.remove(letters(name)));
+            loaded.definitions().keySet().stream()
+                    .filter(name -> !name.equals("balsa.endpoints"))
+                    .forEach(name -> local.remove(letters(name)));
             return List.of(
                     local,
                     ConfigImport.requested(environment),

@@ -311,6 +311,30 @@ class ConfigRepetitionIT {
         }
     }
 
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"stage: dev", "port: 1", "stage: prod\nbalsa.endpoints: URL"})
+    void nothingRemainsOfAClusterWhoseEndpointsAPostProcessorReplaces(String wrongFile) {
+        files.push(Map.of("application.yml", "stage: prod", "application-prod.yml", "host: db1"));
+        OwnPostProcessor.action = environment -> {
+            environment.addActiveProfile(environment.getRequiredProperty("stage"));
+            String url = "jdbc:" + environment.getProperty("host");
+            environment.getPropertySources().addFirst(new MapPropertySource("first", Map.of("url", url)));
+        };
+        OwnPostProcessor.later = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        try (TestCluster other = TestCluster.start(1)) {
+            other.client().put(files.key("application.yml"), wrongFile.replace("URL", other.url("n1")));
+            other.client().put(files.key("application-dev.yml"), "host: wrong");
+            try (Instance instance = files.start("balsa.endpoints=" + other.url("n1"))) {
+                assertThat(instance.context.getEnvironment().getActiveProfiles())
+                        .containsExactly("prod");
+                assertThat(instance.resolve("${url}")).isEqualTo("jdbc:db1");
+            }
+        }
+    }
+
     @Test
     @Tag("slow")
     void aReconnectionRunsNothing() throws Exception {

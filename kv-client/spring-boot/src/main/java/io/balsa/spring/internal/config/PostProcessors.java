@@ -59,11 +59,16 @@ public final class PostProcessors {
     public void run(Processor processor, boolean hasFiles, boolean lacksFiles) {
         boolean isPostponed = (hasFiles || lacksFiles) && isRunOnce(processor);
         Run run = new Run(processor, isPostponed ? unused -> {} : processor.first, environment);
-        if (run.failure != null && !lacksFiles && !hasPostponed()) {
+        if (run.failure != null && !lacksFiles && !hasFiles) {
             throw run.failure;
         }
         run.isDue = run.failure != null || isPostponed;
         runs.add(run);
+    }
+
+    /** Throws the first failure that other files have not resolved. */
+    public void finish() {
+        runs.forEach(run -> checked(run, run, environment));
     }
 
     /** {@return whether a post-processor that runs only once is waiting for the final files} */
@@ -76,9 +81,10 @@ public final class PostProcessors {
      *
      * @param seen the files that those runs have seen
      * @param loaded the files that the environment has now
+     * @param hasOtherClient whether they may come from another cluster
      */
-    public void catchUp(Version seen, Version loaded) {
-        runs = repeat(environment, seen, loaded);
+    public void catchUp(Version seen, Version loaded, boolean hasOtherClient) {
+        runs = repeat(environment, seen, loaded, hasOtherClient || seen.equals(Version.NONE));
     }
 
     /**
@@ -86,9 +92,10 @@ public final class PostProcessors {
      * each, so that a repeated one sees only the results of its predecessors, as at startup.
      *
      * @param target the environment or a copy of it, with the unprocessed files of the next version
+     * @param isGuess whether the runs have chosen their profiles without any of the application's real files
      * @return the runs that belong to that version
      */
-    List<Run> repeat(ConfigurableEnvironment target, Version previous, Version next) {
+    List<Run> repeat(ConfigurableEnvironment target, Version previous, Version next, boolean isGuess) {
         Set<String> kept = new HashSet<>(previous.definitions().keySet());
         kept.retainAll(next.definitions().keySet());
         Map<String, Boolean> changes = new HashMap<>();
@@ -100,8 +107,7 @@ public final class PostProcessors {
         List<String> order = List.copyOf(Sources.byName(all).keySet());
         Deque<Runnable> restorations = new ArrayDeque<>();
         new ArrayDeque<>(runs).descendingIterator().forEachRemaining(run -> restorations.push(run.undo(all, order)));
-        // A profile that was chosen without any file is a guess. Any other stays, since its file may be the change.
-        if (previous.equals(Version.NONE)) {
+        if (isGuess) { // Any other profile stays, since its file may be the change.
             List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
             runs.forEach(run -> profiles.removeAll(run.profiles));
             target.setActiveProfiles(profiles.toArray(String[]::new));
@@ -122,6 +128,7 @@ public final class PostProcessors {
                 result.add(old);
             } else {
                 result.add(run);
+                run.profiles.addAll(isGuess ? List.of() : old.profiles);
                 Set<String> results = Version.differences(old.values(), run.values());
                 results.forEach(name -> changes.put(name, true));
                 List.of(results, old.replacements.keySet()).forEach(rewritten::addAll);
@@ -146,7 +153,8 @@ public final class PostProcessors {
     private Run runAgain(Run old, ConfigurableEnvironment target, Set<String> changed) {
         MutablePropertySources all = target.getPropertySources();
         Map<String, PropertySource<?>> input = Sources.byName(all);
-        Run run = perform(old, old.isDue ? old.processor.first : old.processor.again, target);
+        Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
+        checked(run, old, target);
         Map<String, Object> outdated = old.values();
         outdated.keySet().retainAll(Version.differences(outdated, run.values()));
         outdated.keySet().removeAll(changed);
@@ -157,11 +165,12 @@ public final class PostProcessors {
         run.undo(all, order);
         input.keySet().removeIf(name -> !name.startsWith(Slot.SCHEME));
         input.values().forEach(unwrapped -> Sources.put(unwrapped, order, all));
-        return perform(old, old.processor.again.andThen(unused -> run.replaceRandom(outdated, all)), target);
+        var second = old.processor.again.andThen(unused -> run.replaceRandom(outdated, all));
+        return checked(new Run(old.processor, second, target), old, target);
     }
 
-    private Run perform(Run old, Consumer<ConfigurableEnvironment> action, ConfigurableEnvironment target) {
-        Run run = new Run(old.processor, action, target);
+    /** Returns a run, or throws its failure. */
+    private Run checked(Run run, Run old, ConfigurableEnvironment target) {
         if (run.failure == null) {
             return run;
         }

@@ -27,7 +27,7 @@ record Replay(ConfigurableApplicationContext context, ImportedSources sources, P
         var live = Sources.byName(context.getEnvironment().getPropertySources());
         Generation next = sources.prepare(version);
         ConfigurableEnvironment trial = trial(live, next);
-        Supplier<List<Run>> repeat = () -> processors.repeat(trial, sources.version(), version);
+        Supplier<List<Run>> repeat = () -> processors.repeat(trial, sources.version(), version, false);
         List<Run> runs = Libraries.HAS_CLOUD ? CloudRefresh.decryptAfter(repeat, context, trial) : repeat.get();
         // What the application has done to the imported sources outside its post-processors cannot be repeated.
         List<PropertySource<?>> foreign = new ArrayList<>(live.values());

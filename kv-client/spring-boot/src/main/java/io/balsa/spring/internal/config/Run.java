@@ -34,7 +34,7 @@ final class Run {
 
     @Nullable
     RuntimeException failure;
-    /** Whether the regular run has been postponed, or has failed while the files or a postponed run were missing. */
+    /** Whether the regular run has been postponed, or has failed before the files were final. */
     boolean isDue;
 
     private final Map<String, PropertySource<?>> before;
