@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -34,6 +35,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.util.Assert;
 
 /** How often an import runs an application's environment post-processors. */
 @BalsaCluster(nodes = 1)
@@ -332,6 +334,41 @@ class ConfigRepetitionIT {
                         .containsExactly("prod");
                 assertThat(instance.resolve("${url}")).isEqualTo("jdbc:db1");
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPostProcessorThatNeedsTheFilesButCannotRunTwiceKeepsItsResults() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isOpen = new AtomicBoolean();
+        derive(environment -> {
+            String host = environment.getRequiredProperty("host");
+            Assert.state(!isOpen.getAndSet(true), "the port is in use");
+            return host;
+        });
+        try (Instance instance = files.start()) {
+            for (String host : List.of("db2", "db3")) {
+                push("host: " + host);
+                assertThat(instance.resolve("${host} ${derived}")).isEqualTo(host + " db1");
+            }
+            isOpen.set(false);
+            push("host: db3\nport: 1");
+            assertThat(instance.resolve("${derived}")).isEqualTo("db3");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"port: many", "host: db1"})
+    void aPostProcessorThatNeedsTheFilesStillRejectsABadPush(String file) throws Exception {
+        files.push("application.yml", "port: 1");
+        derive(environment -> Integer.parseInt(environment.getRequiredProperty("port")));
+        try (Instance instance = files.start()) {
+            push("port: 1\nuser: orders");
+            files.push("application.yml", file);
+            eventually(() -> details(instance).contains("the change fails in"));
+            assertThat(instance.resolve("${port} ${derived}")).isEqualTo("1 1");
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -25,6 +26,8 @@ import org.springframework.core.env.PropertySource;
 public final class PostProcessors {
     /** The property that lists the classes of the post-processors that are never repeated. */
     private static final String RUN_ONCE = "balsa.config.run-once";
+
+    private static final String REMEDY = ". If it cannot run twice, add it to " + RUN_ONCE;
 
     /**
      * A post-processor.
@@ -120,9 +123,9 @@ public final class PostProcessors {
             Runnable restoration = restorations.pop();
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : old;
             // One that acts only once in a JVM does not read the change, and writes nothing.
-            if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
+            if (run.equals(old) || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
                 old.profiles.forEach(target::addActiveProfile);
                 result.add(old);
@@ -146,14 +149,25 @@ public final class PostProcessors {
     private boolean isOutdated(Run run, Map<String, Boolean> changes) {
         boolean isAffected = !run.wrappers.isEmpty()
                 || changes.entrySet().stream().anyMatch(one -> run.reads.include(one.getKey(), one.getValue()));
-        return run.isDue || (isAffected && !isRunOnce(run.processor));
+        return run.isDue || run.isStale || (isAffected && !isRunOnce(run.processor));
     }
 
-    /** Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones. */
+    /**
+     * Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones.
+     *
+     * @return the new run, or the old one if its results stay
+     */
     private Run runAgain(Run old, ConfigurableEnvironment target, Set<String> changed) {
         MutablePropertySources all = target.getPropertySources();
         Map<String, PropertySource<?>> input = Sources.byName(all);
+        List<String> order = List.copyOf(input.keySet());
         Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
+        if (run.failure != null && !target.equals(environment) && old.isUnrepeatable(target)) {
+            LogFactory.getLog(getClass()).warn("Skipping the failed " + old.processor.name.get() + REMEDY);
+            old.isStale = true;
+            run.undo(all, order);
+            return old;
+        }
         checked(run, old, target);
         Map<String, Object> outdated = old.values();
         outdated.keySet().retainAll(Version.differences(outdated, run.values()));
@@ -161,7 +175,6 @@ public final class PostProcessors {
         if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1) {
             return run;
         }
-        List<String> order = List.copyOf(input.keySet());
         run.undo(all, order);
         input.keySet().removeIf(name -> !name.startsWith(Slot.SCHEME));
         input.values().forEach(unwrapped -> Sources.put(unwrapped, order, all));
@@ -175,7 +188,7 @@ public final class PostProcessors {
             return run;
         }
         var explained = new InPostProcessor("the change fails in " + old.processor.name.get() + ": "
-                + new RedactedException(run.failure).getMessage() + ". If it cannot run twice, add it to " + RUN_ONCE);
+                + new RedactedException(run.failure).getMessage() + REMEDY);
         if (!old.isDue) {
             run.failure.addSuppressed(explained);
         }

@@ -8,14 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 
 /** Determines how a version changes the environment, by processing its files in a trial environment. */
 record Replay(ConfigurableApplicationContext context, ImportedSources sources, PostProcessors processors) {
@@ -63,22 +60,14 @@ record Replay(ConfigurableApplicationContext context, ImportedSources sources, P
         if (!live.keySet().containsAll(generation.sources().keySet())) {
             throw new UnusableConfigException("the application has removed a 'balsa:' property source");
         }
-        StandardEnvironment trial = new StandardEnvironment();
-        MutablePropertySources all = trial.getPropertySources();
-        Sources.byName(all).keySet().forEach(all::remove);
+        List<PropertySource<?>> all = new ArrayList<>();
         live.forEach((name, source) -> {
-            generation.sources().getOrDefault(name, List.of()).forEach(all::addLast);
-            if (name.equals(Sources.DEFAULTS)) {
-                all.addLast(new MapPropertySource(name, Sources.values(Libraries.unwrap(source))));
-            } else if (!sources.isInstalled(name)) {
-                all.addLast(Libraries.unwrap(source));
+            all.addAll(generation.sources().getOrDefault(name, List.of()));
+            if (!sources.isInstalled(name)) {
+                all.add(Libraries.unwrap(source));
             }
         });
-        trial.setDefaultProfiles(context.getEnvironment().getDefaultProfiles());
-        trial.setActiveProfiles(context.getEnvironment().getActiveProfiles());
-        trial.setConversionService(context.getEnvironment().getConversionService());
-        ConfigurationPropertySources.attach(trial);
-        return trial;
+        return Sources.environment(all.stream(), context.getEnvironment());
     }
 
     private static boolean isUnchanged(PropertySource<?> old, PropertySource<?> now) {

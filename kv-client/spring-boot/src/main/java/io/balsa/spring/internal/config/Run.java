@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -36,6 +37,8 @@ final class Run {
     RuntimeException failure;
     /** Whether the regular run has been postponed, or has failed before the files were final. */
     boolean isDue;
+    /** Whether its results have outlasted a change of its input. */
+    boolean isStale;
 
     private final Map<String, PropertySource<?>> before;
     /** The names of the default properties that it has written. */
@@ -115,6 +118,26 @@ final class Run {
             defaults.forEach(name -> values.compute(name, (unused, old) -> from.get(name)));
             all.replace(Sources.DEFAULTS, new MapPropertySource(Sources.DEFAULTS, values));
         }
+    }
+
+    /**
+     * Returns whether the post-processor needs the files, but now fails with the current ones too, for another reason.
+     * Only one with plain results is tried, because a successful run may stop the timer of a library's own source.
+     */
+    boolean isUnrepeatable(ConfigurableEnvironment trial) {
+        boolean isPlain = added.values().stream().allMatch(MapPropertySource.class::isInstance);
+        var local = before.values().stream().filter(source -> !ImportedSources.isFile(source.getName()));
+        var withoutFiles = isPlain && wrappers.isEmpty() && extended.isEmpty() ? failure(local, trial) : List.of();
+        var withFiles = withoutFiles.isEmpty() ? List.of() : failure(before.values().stream(), trial);
+        return !withFiles.isEmpty() && !withFiles.equals(withoutFiles);
+    }
+
+    /** Runs the post-processor on some sources, and returns the stack from its call to its failure, if any. */
+    private List<?> failure(Stream<PropertySource<?>> input, ConfigurableEnvironment trial) {
+        return Stream.ofNullable(new Run(processor, processor.again(), Sources.environment(input, trial)).failure)
+                .flatMap(thrown -> Stream.of(new RedactedException(thrown).getStackTrace()))
+                .takeWhile(frame -> !frame.getClassName().startsWith("jdk.internal.reflect."))
+                .toList();
     }
 
     /** Puts older values in place of the results in which another run with the same input differs from this one. */

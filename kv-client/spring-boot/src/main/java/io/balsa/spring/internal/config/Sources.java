@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 
 /** Operations on property sources that Spring lacks. */
 final class Sources {
@@ -24,6 +27,20 @@ final class Sources {
         all.forEach(source -> sources.put(source.getName(), source));
         sources.values().removeIf(ConfigurationPropertySources::isAttachedConfigurationPropertySource);
         return sources;
+    }
+
+    /** Returns an environment with some sources, its own copy of the default properties, and a model's profiles. */
+    static ConfigurableEnvironment environment(Stream<PropertySource<?>> sources, ConfigurableEnvironment model) {
+        StandardEnvironment result = new StandardEnvironment();
+        MutablePropertySources all = result.getPropertySources();
+        byName(all).keySet().forEach(all::remove);
+        sources.map(one -> one.getName().equals(DEFAULTS) ? new MapPropertySource(DEFAULTS, values(one)) : one)
+                .forEach(all::addLast);
+        result.setDefaultProfiles(model.getDefaultProfiles());
+        result.setActiveProfiles(model.getActiveProfiles());
+        result.setConversionService(model.getConversionService());
+        ConfigurationPropertySources.attach(result);
+        return result;
     }
 
     static List<String> names(@Nullable PropertySource<?> source) {
