@@ -372,6 +372,29 @@ class ConfigRepetitionIT {
         }
     }
 
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(booleans = {false, true})
+    void aPostProcessorInRunOnceStillPrecedesItsSuccessors(boolean isSystemProperty) {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            System.setProperty("own.zone", "north");
+            environment.getPropertySources().addLast(new MapPropertySource("first", Map.of("region", "north")));
+        };
+        OwnPostProcessor.later = environment -> {
+            Map<String, Object> values = isSystemProperty
+                    ? Map.of("zone", environment.getProperty("own.zone", "none"))
+                    : Map.of("region", "fallback");
+            environment.getPropertySources().addLast(new MapPropertySource("second", values));
+        };
+        String own = OwnPostProcessor.class.getName();
+        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
+            assertThat(instance.resolve(isSystemProperty ? "${zone}" : "${region}")).isEqualTo("north");
+        } finally {
+            System.clearProperty("own.zone");
+        }
+    }
+
     @Test
     @Tag("slow")
     void aReconnectionRunsNothing() throws Exception {

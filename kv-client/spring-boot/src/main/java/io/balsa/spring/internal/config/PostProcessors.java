@@ -121,6 +121,7 @@ public final class PostProcessors {
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();
+            Map<String, Object> system = new HashMap<>(target.getSystemProperties());
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
             Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : old;
@@ -134,6 +135,7 @@ public final class PostProcessors {
                 run.profiles.addAll(isGuess ? List.of() : old.profiles);
                 Set<String> results = Version.differences(old.values(), run.values());
                 results.forEach(name -> changes.put(name, true));
+                Version.differences(system, target.getSystemProperties()).forEach(name -> changes.put(name, true));
                 List.of(results, old.replacements.keySet()).forEach(rewritten::addAll);
                 changes.replaceAll((name, isListed) -> isListed || !run.wrappers.isEmpty());
             }

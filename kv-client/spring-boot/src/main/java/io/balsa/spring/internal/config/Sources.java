@@ -68,13 +68,15 @@ final class Sources {
         int index = present.indexOf(source.getName());
         if (index >= 0 && Collections.disjoint(present.subList(0, index), order.subList(position, order.size()))) {
             all.replace(source.getName(), source);
-            return;
+        } else if (Collections.disjoint(present, order.subList(position, order.size()))) {
+            all.addLast(source); // Also below a source that the order lacks.
+        } else {
+            // Spring Boot's adapter of all other sources stays first.
+            var top = all.stream().limit(1).filter(ConfigurationPropertySources::isAttachedConfigurationPropertySource);
+            Stream<String> earlier = order.stream().limit(position).filter(present::contains);
+            Stream.concat(top.map(PropertySource::getName), earlier)
+                    .reduce((higher, lower) -> lower)
+                    .ifPresentOrElse(previous -> all.addAfter(previous, source), () -> all.addFirst(source));
         }
-        // Spring Boot's adapter of all other sources stays first.
-        var adapter = all.stream().limit(1).filter(ConfigurationPropertySources::isAttachedConfigurationPropertySource);
-        Stream<String> earlier = order.stream().limit(position).filter(present::contains);
-        Stream.concat(adapter.map(PropertySource::getName), earlier)
-                .reduce((higher, lower) -> lower)
-                .ifPresentOrElse(previous -> all.addAfter(previous, source), () -> all.addFirst(source));
     }
 }
