@@ -212,8 +212,11 @@ class ConfigRepetitionIT {
         OwnPostProcessor.action = environment -> environment
                 .getPropertySources()
                 .addFirst(new MapPropertySource("shared", new HashMap<>(Map.of("tags", "a"))));
-        OwnPostProcessor.later = environment -> map(environment, "shared")
-                .merge("tags", environment.getRequiredProperty("host"), (old, host) -> old + "," + host);
+        OwnPostProcessor.later = environment -> {
+            String host = environment.getRequiredProperty("host");
+            map(environment, "shared").merge("tags", host, (old, added) -> old + "," + added);
+            environment.getPropertySources().addFirst(new MapPropertySource("own", Map.of("url", host, "port", 1)));
+        };
         try (Instance instance = files.start()) {
             for (String host : List.of("db2", "db3")) {
                 push("host: " + host);

@@ -174,7 +174,7 @@ public final class PostProcessors {
         Map<String, Object> outdated = old.values();
         outdated.keySet().retainAll(Version.differences(outdated, run.values()));
         outdated.keySet().removeAll(changed);
-        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1) {
+        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1 || !run.extended.isEmpty()) {
             return run;
         }
         run.undo(all, order);
