@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
@@ -472,6 +474,41 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aRandomResultFollowsThePropertyThatItOverrides() throws Exception {
+        files.push("application.yml", "password: first");
+        OwnPostProcessor.action = environment -> {
+            String salted = environment.getProperty("password") + UUID.randomUUID();
+            add(environment, "own", Map.of("password", salted, "user", "orders"));
+        };
+        try (Instance instance = files.start()) {
+            files.push("application.yml", "password: second");
+            files.nextEvent();
+            assertThat(instance.resolve("${password}")).startsWith("second");
+        }
+    }
+
+    @Test
+    void aNewerPushEndsTheRetriesOfAFailedOne() throws Exception {
+        files.push("application.yml", "host: db1");
+        Set<String> failing = ConcurrentHashMap.newKeySet();
+        OwnPostProcessor.action = environment -> {
+            String host = environment.getProperty("host", "none");
+            Assert.state(host.equals("db2") ? !failing.contains(host) : !failing.remove(host), "unreachable");
+        };
+        try (Instance instance = files.start()) {
+            failing.addAll(List.of("db2", "db4"));
+            files.push("application.yml", "host: db2");
+            eventually(() -> details(instance).contains("fails in"));
+            long newer = files.push("application.yml", "host: db3");
+            assertThat(files.nextEvent().revision()).isEqualTo(newer);
+
+            failing.remove("db2");
+            long retried = files.push("application.yml", "host: db4");
+            assertThat(files.nextEvent().revision()).isEqualTo(retried);
+        }
+    }
+
+    @Test
     void aChangeArrivesOnceAPostProcessorWorksAgain() throws Exception {
         files.push("application.yml", "host: db1");
         AtomicBoolean isDown = new AtomicBoolean();
@@ -502,13 +539,18 @@ class ConfigPostProcessingIT {
         OwnPostProcessor.action = environment -> {
             String host = environment.getProperty("host", "none");
             OwnPostProcessor.Boot4.application().addInitializers(context -> calls.add("initializer " + host));
+            OwnPostProcessor.Boot4.application().addListeners(event -> {
+                if (event instanceof ApplicationReadyEvent) {
+                    calls.add("listener " + host);
+                }
+            });
             if (bothRegister || !host.equals("none")) {
                 OwnPostProcessor.Boot4.register(host, registered -> calls.add("registry " + registered));
             }
         };
         OwnPostProcessor.later = environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1")));
         files.start("balsa.endpoints=invalid://").close();
-        assertThat(calls).containsExactly("initializer db1", "registry db1");
+        assertThat(calls).containsExactly("initializer db1", "registry db1", "listener db1");
     }
 
     @Test
