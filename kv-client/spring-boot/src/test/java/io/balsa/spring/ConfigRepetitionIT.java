@@ -392,7 +392,8 @@ class ConfigRepetitionIT {
         };
         String own = OwnPostProcessor.class.getName();
         try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
-            assertThat(instance.resolve(isSystemProperty ? "${zone}" : "${region}")).isEqualTo("north");
+            assertThat(instance.resolve(isSystemProperty ? "${zone}" : "${region}"))
+                    .isEqualTo("north");
         } finally {
             System.clearProperty("own.zone");
         }
