@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -34,6 +35,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.util.Assert;
 
 /** How often an import runs an application's environment post-processors. */
 @BalsaCluster(nodes = 1)
@@ -210,8 +212,11 @@ class ConfigRepetitionIT {
         OwnPostProcessor.action = environment -> environment
                 .getPropertySources()
                 .addFirst(new MapPropertySource("shared", new HashMap<>(Map.of("tags", "a"))));
-        OwnPostProcessor.later = environment -> map(environment, "shared")
-                .merge("tags", environment.getRequiredProperty("host"), (old, host) -> old + "," + host);
+        OwnPostProcessor.later = environment -> {
+            String host = environment.getRequiredProperty("host");
+            map(environment, "shared").merge("tags", host, (old, added) -> old + "," + added);
+            environment.getPropertySources().addFirst(new MapPropertySource("own", Map.of("url", host, "port", 1)));
+        };
         try (Instance instance = files.start()) {
             for (String host : List.of("db2", "db3")) {
                 push("host: " + host);
@@ -308,6 +313,89 @@ class ConfigRepetitionIT {
         };
         try (Instance instance = files.start("balsa.endpoints=invalid://")) {
             assertThat(instance.resolve("${host}")).isEqualTo("db2");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"stage: dev", "port: 1", "stage: prod\nbalsa.endpoints: URL"})
+    void nothingRemainsOfAClusterWhoseEndpointsAPostProcessorReplaces(String wrongFile) {
+        files.push(Map.of("application.yml", "stage: prod", "application-prod.yml", "host: db1"));
+        OwnPostProcessor.action = environment -> {
+            environment.addActiveProfile(environment.getRequiredProperty("stage"));
+            String url = "jdbc:" + environment.getProperty("host");
+            environment.getPropertySources().addFirst(new MapPropertySource("first", Map.of("url", url)));
+        };
+        OwnPostProcessor.later = environment -> environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("own", Map.of("balsa.endpoints", cluster.url("n1"))));
+        try (TestCluster other = TestCluster.start(1)) {
+            other.client().put(files.key("application.yml"), wrongFile.replace("URL", other.url("n1")));
+            other.client().put(files.key("application-dev.yml"), "host: wrong");
+            try (Instance instance = files.start("balsa.endpoints=" + other.url("n1"))) {
+                assertThat(instance.context.getEnvironment().getActiveProfiles())
+                        .containsExactly("prod");
+                assertThat(instance.resolve("${url}")).isEqualTo("jdbc:db1");
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPostProcessorThatNeedsTheFilesButCannotRunTwiceKeepsItsResults() throws Exception {
+        files.push("application.yml", "host: db1");
+        AtomicBoolean isOpen = new AtomicBoolean();
+        derive(environment -> {
+            String host = environment.getRequiredProperty("host");
+            Assert.state(!isOpen.getAndSet(true), "the port is in use");
+            return host;
+        });
+        try (Instance instance = files.start()) {
+            for (String host : List.of("db2", "db3")) {
+                push("host: " + host);
+                assertThat(instance.resolve("${host} ${derived}")).isEqualTo(host + " db1");
+            }
+            isOpen.set(false);
+            push("host: db3\nport: 1");
+            assertThat(instance.resolve("${derived}")).isEqualTo("db3");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"port: many", "host: db1"})
+    void aPostProcessorThatNeedsTheFilesStillRejectsABadPush(String file) throws Exception {
+        files.push("application.yml", "port: 1");
+        derive(environment -> Integer.parseInt(environment.getRequiredProperty("port")));
+        try (Instance instance = files.start()) {
+            push("port: 1\nuser: orders");
+            files.push("application.yml", file);
+            eventually(() -> details(instance).contains("the change fails in"));
+            assertThat(instance.resolve("${port} ${derived}")).isEqualTo("1 1");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(booleans = {false, true})
+    void aPostProcessorInRunOnceStillPrecedesItsSuccessors(boolean isSystemProperty) {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> {
+            System.setProperty("own.zone", "north");
+            environment.getPropertySources().addLast(new MapPropertySource("first", Map.of("region", "north")));
+        };
+        OwnPostProcessor.later = environment -> {
+            Map<String, Object> values = isSystemProperty
+                    ? Map.of("zone", environment.getProperty("own.zone", "none"))
+                    : Map.of("region", "fallback");
+            environment.getPropertySources().addLast(new MapPropertySource("second", values));
+        };
+        String own = OwnPostProcessor.class.getName();
+        try (Instance instance = files.start("balsa.config.run-once=" + own + "$Boot3," + own + "$Boot4")) {
+            assertThat(instance.resolve(isSystemProperty ? "${zone}" : "${region}"))
+                    .isEqualTo("north");
+        } finally {
+            System.clearProperty("own.zone");
         }
     }
 

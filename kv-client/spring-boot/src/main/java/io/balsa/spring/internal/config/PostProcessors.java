@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -25,6 +26,8 @@ import org.springframework.core.env.PropertySource;
 public final class PostProcessors {
     /** The property that lists the classes of the post-processors that are never repeated. */
     private static final String RUN_ONCE = "balsa.config.run-once";
+
+    private static final String REMEDY = ". If it cannot run twice, add it to " + RUN_ONCE;
 
     /**
      * A post-processor.
@@ -59,11 +62,16 @@ public final class PostProcessors {
     public void run(Processor processor, boolean hasFiles, boolean lacksFiles) {
         boolean isPostponed = (hasFiles || lacksFiles) && isRunOnce(processor);
         Run run = new Run(processor, isPostponed ? unused -> {} : processor.first, environment);
-        if (run.failure != null && !lacksFiles && !hasPostponed()) {
+        if (run.failure != null && !lacksFiles && !hasFiles) {
             throw run.failure;
         }
         run.isDue = run.failure != null || isPostponed;
         runs.add(run);
+    }
+
+    /** Throws the first failure that other files have not resolved. */
+    public void finish() {
+        runs.forEach(run -> checked(run, run, environment));
     }
 
     /** {@return whether a post-processor that runs only once is waiting for the final files} */
@@ -76,9 +84,10 @@ public final class PostProcessors {
      *
      * @param seen the files that those runs have seen
      * @param loaded the files that the environment has now
+     * @param hasOtherClient whether they may come from another cluster
      */
-    public void catchUp(Version seen, Version loaded) {
-        runs = repeat(environment, seen, loaded);
+    public void catchUp(Version seen, Version loaded, boolean hasOtherClient) {
+        runs = repeat(environment, seen, loaded, hasOtherClient || seen.equals(Version.NONE));
     }
 
     /**
@@ -86,9 +95,10 @@ public final class PostProcessors {
      * each, so that a repeated one sees only the results of its predecessors, as at startup.
      *
      * @param target the environment or a copy of it, with the unprocessed files of the next version
+     * @param isGuess whether the runs have chosen their profiles without any of the application's real files
      * @return the runs that belong to that version
      */
-    List<Run> repeat(ConfigurableEnvironment target, Version previous, Version next) {
+    List<Run> repeat(ConfigurableEnvironment target, Version previous, Version next, boolean isGuess) {
         Set<String> kept = new HashSet<>(previous.definitions().keySet());
         kept.retainAll(next.definitions().keySet());
         Map<String, Boolean> changes = new HashMap<>();
@@ -100,8 +110,7 @@ public final class PostProcessors {
         List<String> order = List.copyOf(Sources.byName(all).keySet());
         Deque<Runnable> restorations = new ArrayDeque<>();
         new ArrayDeque<>(runs).descendingIterator().forEachRemaining(run -> restorations.push(run.undo(all, order)));
-        // A profile that was chosen without any file is a guess. Any other stays, since its file may be the change.
-        if (previous.equals(Version.NONE)) {
+        if (isGuess) { // Any other profile stays, since its file may be the change.
             List<String> profiles = new ArrayList<>(List.of(target.getActiveProfiles()));
             runs.forEach(run -> profiles.removeAll(run.profiles));
             target.setActiveProfiles(profiles.toArray(String[]::new));
@@ -112,18 +121,21 @@ public final class PostProcessors {
         List<Run> result = new ArrayList<>();
         for (Run old : runs) {
             Runnable restoration = restorations.pop();
+            Map<String, Object> system = new HashMap<>(target.getSystemProperties());
             // What it has added to a predecessor's result is missing from the new one.
             boolean isLost = !Collections.disjoint(old.written, rewritten) && !isRunOnce(old.processor);
-            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : null;
+            Run run = isLost || isOutdated(old, changes) ? runAgain(old, target, changes.keySet()) : old;
             // One that acts only once in a JVM does not read the change, and writes nothing.
-            if (run == null || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
+            if (run.equals(old) || (!old.isDue && !isLost && run.values().isEmpty() && !isOutdated(run, changes))) {
                 restoration.run();
                 old.profiles.forEach(target::addActiveProfile);
                 result.add(old);
             } else {
                 result.add(run);
+                run.profiles.addAll(isGuess ? List.of() : old.profiles);
                 Set<String> results = Version.differences(old.values(), run.values());
                 results.forEach(name -> changes.put(name, true));
+                Version.differences(system, target.getSystemProperties()).forEach(name -> changes.put(name, true));
                 List.of(results, old.replacements.keySet()).forEach(rewritten::addAll);
                 changes.replaceAll((name, isListed) -> isListed || !run.wrappers.isEmpty());
             }
@@ -139,34 +151,46 @@ public final class PostProcessors {
     private boolean isOutdated(Run run, Map<String, Boolean> changes) {
         boolean isAffected = !run.wrappers.isEmpty()
                 || changes.entrySet().stream().anyMatch(one -> run.reads.include(one.getKey(), one.getValue()));
-        return run.isDue || (isAffected && !isRunOnce(run.processor));
+        return run.isDue || run.isStale || (isAffected && !isRunOnce(run.processor));
     }
 
-    /** Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones. */
+    /**
+     * Repeats a run. If only some of its results may follow from a push, a second run reveals the random ones.
+     *
+     * @return the new run, or the old one if its results stay
+     */
     private Run runAgain(Run old, ConfigurableEnvironment target, Set<String> changed) {
         MutablePropertySources all = target.getPropertySources();
         Map<String, PropertySource<?>> input = Sources.byName(all);
-        Run run = perform(old, old.isDue ? old.processor.first : old.processor.again, target);
+        List<String> order = List.copyOf(input.keySet());
+        Run run = new Run(old.processor, old.isDue ? old.processor.first : old.processor.again, target);
+        if (run.failure != null && !target.equals(environment) && old.isUnrepeatable(target)) {
+            LogFactory.getLog(getClass()).warn("Skipping the failed " + old.processor.name.get() + REMEDY);
+            old.isStale = true;
+            run.undo(all, order);
+            return old;
+        }
+        checked(run, old, target);
         Map<String, Object> outdated = old.values();
         outdated.keySet().retainAll(Version.differences(outdated, run.values()));
         outdated.keySet().removeAll(changed);
-        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1) {
+        if (target.equals(environment) || outdated.isEmpty() || run.values().size() <= 1 || !run.extended.isEmpty()) {
             return run;
         }
-        List<String> order = List.copyOf(input.keySet());
         run.undo(all, order);
         input.keySet().removeIf(name -> !name.startsWith(Slot.SCHEME));
         input.values().forEach(unwrapped -> Sources.put(unwrapped, order, all));
-        return perform(old, old.processor.again.andThen(unused -> run.replaceRandom(outdated, all)), target);
+        var second = old.processor.again.andThen(unused -> run.replaceRandom(outdated, all));
+        return checked(new Run(old.processor, second, target), old, target);
     }
 
-    private Run perform(Run old, Consumer<ConfigurableEnvironment> action, ConfigurableEnvironment target) {
-        Run run = new Run(old.processor, action, target);
+    /** Returns a run, or throws its failure. */
+    private Run checked(Run run, Run old, ConfigurableEnvironment target) {
         if (run.failure == null) {
             return run;
         }
         var explained = new InPostProcessor("the change fails in " + old.processor.name.get() + ": "
-                + new RedactedException(run.failure).getMessage() + ". If it cannot run twice, add it to " + RUN_ONCE);
+                + new RedactedException(run.failure).getMessage() + REMEDY);
         if (!old.isDue) {
             run.failure.addSuppressed(explained);
         }
