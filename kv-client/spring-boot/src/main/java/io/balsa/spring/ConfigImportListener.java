@@ -174,6 +174,9 @@ final class ConfigImportListener implements SmartApplicationListener {
                 if (!isEnabled(environment)) {
                     return true;
                 }
+                if (!isFinal && hasTokenWithoutEndpoints(environment)) {
+                    return false; // A post-processor may yet name the servers for which the token is meant.
+                }
                 Version version =
                         Objects.requireNonNullElseGet(imported, this::connect).load(isFinal);
                 loaded = Objects.requireNonNullElse(version, Version.NONE);
@@ -250,10 +253,19 @@ final class ConfigImportListener implements SmartApplicationListener {
     }
 
     private static boolean isEnabled(ConfigurableEnvironment environment) {
-        Binder binder = Binder.get(environment);
         String name = "balsa.config.enabled";
-        return !StringUtils.hasText(binder.bind(name, String.class).orElse(""))
-                || binder.bind(name, Boolean.class).get();
+        return !isSet(environment, name)
+                || Binder.get(environment).bind(name, Boolean.class).get();
+    }
+
+    static boolean hasTokenWithoutEndpoints(ConfigurableEnvironment environment) {
+        return !isSet(environment, "balsa.endpoints")
+                && (isSet(environment, "balsa.token") || isSet(environment, "balsa.token-file"));
+    }
+
+    private static boolean isSet(ConfigurableEnvironment environment, String name) {
+        String[] values = Binder.get(environment).bind(name, String[].class).orElse(new String[0]);
+        return Arrays.stream(values).anyMatch(StringUtils::hasText);
     }
 
     /** Loads only the client's bundle, because the others may depend on imported properties. */
