@@ -35,7 +35,8 @@ public record PeerCertificate(List<String> names) {
         return new PeerCertificate(new ArrayList<>(names));
     }
 
-    static List<String> alternativeNames(X509Certificate certificate, Set<Integer> types) {
+    /** Returns the subject alternative names whose RFC 5280 tags are among {@code types}. */
+    public static List<String> alternativeNames(X509Certificate certificate, Set<Integer> types) {
         List<String> names = new ArrayList<>();
         try {
             Collection<List<?>> all = certificate.getSubjectAlternativeNames();

@@ -1,15 +1,14 @@
 package io.balsa.cli.cert;
 
+import io.balsa.tls.PeerCertificate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +30,7 @@ record Subject(String name, List<String> hosts) {
     private static final Pattern DNS = Pattern.compile("(\\*\\.)?(" + LABEL + "\\.)*(?![0-9]+$)" + LABEL);
 
     /** The RFC 5280 tags of subject alternative names: 2 for a DNS name and 7 for an IP address. */
-    private static final List<Integer> HOSTS = List.of(2, 7);
+    private static final Set<Integer> HOSTS = Set.of(2, 7);
 
     /** Parses {@code n1=10.0.0.1,db1.example.org}. A bare {@code n1} gets only the loopback hosts. */
     static Subject server(String typed) {
@@ -59,24 +58,8 @@ record Subject(String name, List<String> hosts) {
 
     /** Returns the subject of an existing certificate, for renewing it. */
     static Subject of(String name, X509Certificate earlier) {
-        List<String> hosts = hosts(earlier);
+        List<String> hosts = PeerCertificate.alternativeNames(earlier, HOSTS);
         return hosts.isEmpty() ? client(name) : server(name, hosts);
-    }
-
-    private static List<String> hosts(X509Certificate certificate) {
-        List<String> hosts = new ArrayList<>();
-        try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            for (List<?> name : names == null ? List.<List<?>>of() : names) {
-                if (HOSTS.contains(name.get(0))) {
-                    hosts.add(String.valueOf(name.get(1)));
-                }
-            }
-        } catch (CertificateParsingException malformed) {
-            throw new IllegalArgumentException(
-                    "the certificate contains malformed names: " + malformed.getMessage(), malformed);
-        }
-        return hosts;
     }
 
     private static String checked(String name) {
@@ -118,8 +101,9 @@ record Subject(String name, List<String> hosts) {
 
     /** Returns whether {@code certificate} is valid for all hosts of this subject. */
     boolean isCoveredBy(X509Certificate certificate) {
-        List<String> covered =
-                hosts(certificate).stream().map(host -> canonical(name, host)).toList();
+        List<String> covered = PeerCertificate.alternativeNames(certificate, HOSTS).stream()
+                .map(host -> canonical(name, host))
+                .toList();
         return hosts.stream().map(host -> canonical(name, host)).allMatch(covered::contains);
     }
 
