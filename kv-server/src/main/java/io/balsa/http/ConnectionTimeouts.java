@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.admission.PortLimits;
 import io.balsa.admission.StallTimeouts;
 import io.netty.channel.Channel;
 
@@ -7,7 +8,7 @@ import io.netty.channel.Channel;
 final class ConnectionTimeouts {
 
     private final Channel channel;
-    private final HttpConfig config;
+    private final PortLimits limits;
 
     /** When the first byte of the incomplete request arrived, or negative if there is no such request. */
     private long arrivingSince = -1;
@@ -23,9 +24,9 @@ final class ConnectionTimeouts {
     /** The connection is closed if the client reads nothing for this long. */
     private long stallMillisMax = StallTimeouts.RESPONSE_MILLIS;
 
-    ConnectionTimeouts(Channel channel, HttpConfig config, long nowMillis) {
+    ConnectionTimeouts(Channel channel, PortLimits limits, long nowMillis) {
         this.channel = channel;
-        this.config = config;
+        this.limits = limits;
         this.lastActivity = nowMillis;
     }
 
@@ -95,9 +96,9 @@ final class ConnectionTimeouts {
             return false;
         }
         if (arrivingSince >= 0) {
-            long max = inBody ? config.headMillisMax() + config.bodyMillisMax() : config.headMillisMax();
+            long max = inBody ? limits.headMillisMax() + limits.bodyMillisMax() : limits.headMillisMax();
             return nowMillis - arrivingSince > max;
         }
-        return nowMillis - lastActivity > config.idleMillisMax();
+        return nowMillis - lastActivity > limits.idleMillisMax();
     }
 }

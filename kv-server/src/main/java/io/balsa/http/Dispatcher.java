@@ -87,7 +87,7 @@ final class Dispatcher {
             close.run();
             return;
         }
-        ConnectionTimeouts timeouts = new ConnectionTimeouts(last.channel(), server.config, nowMillis());
+        ConnectionTimeouts timeouts = new ConnectionTimeouts(last.channel(), server.config.limits(), nowMillis());
 
         Connection connection = new Connection(this, last, timeouts, budget);
         Http1ServerConfig decoding = new Http1ServerConfig()

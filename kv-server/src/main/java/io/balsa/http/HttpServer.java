@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.PortLimits;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.audit.AuditLog;
 import io.balsa.logging.QuietLog;
@@ -223,7 +224,8 @@ public final class HttpServer {
 
     /** Schedules the periodic timeout check. Must be called on the event loop of {@code dispatcher}. */
     private void scheduleSweep(Vertx vertx, Dispatcher dispatcher) {
-        long shortest = Math.min(config.headMillisMax(), Math.min(config.bodyMillisMax(), config.idleMillisMax()));
+        PortLimits limits = config.limits();
+        long shortest = Math.min(limits.headMillisMax(), Math.min(limits.bodyMillisMax(), limits.idleMillisMax()));
         long period = Math.max(10, Math.min(SWEEP_MILLIS_MAX, shortest / 4));
         vertx.setPeriodic(period, timer -> dispatcher.sweep());
     }

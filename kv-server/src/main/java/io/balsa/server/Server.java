@@ -1,6 +1,8 @@
 package io.balsa.server;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ProbeService;
 import io.balsa.api.cluster.StartupReplay;
@@ -433,8 +435,9 @@ public final class Server implements AutoCloseable {
 
     private HttpConfig httpConfig() {
         int connectionsMax = host.connectionsMax(config);
-        return HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes())
-                .withLimits(connectionsMax, config.perClient().within(connectionsMax), config.idleMillisMax());
+        ClientLimits perClient = config.perClient().within(connectionsMax);
+        PortLimits limits = PortLimits.of(host.memoryBytes(), connectionsMax, config.idleMillisMax(), perClient);
+        return new HttpConfig(listeners.http().host(), listeners.http().port(), limits);
     }
 
     private void manageTokens() throws IOException {

@@ -3,6 +3,7 @@ package io.balsa.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,8 +23,14 @@ class ClientLimitsTest {
 
     private static TestServer server(int connections, long requestsPerSecond, long bytesPerSecond) {
         return new TestServer(
-                HttpConfig.localhost(0)
-                        .withLimits(100, new ClientLimits(connections, requestsPerSecond, bytesPerSecond), 60_000),
+                new HttpConfig(
+                        "127.0.0.1",
+                        0,
+                        PortLimits.of(
+                                1L << 30,
+                                100,
+                                60_000,
+                                new ClientLimits(connections, requestsPerSecond, bytesPerSecond))),
                 1);
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.admission.ClientLimits;
 import io.balsa.admission.ConnectionReserve;
+import io.balsa.admission.PortLimits;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 final class ConnectionReserveTest {
     private static final String REFUSED = "\"code\":\"too_many_connections\"";
 
-    private final TestServer server =
-            new TestServer(HttpConfig.localhost(0).withLimits(2, new ClientLimits(3, 0, 0), 60_000), 1);
+    private final TestServer server = new TestServer(
+            new HttpConfig("127.0.0.1", 0, PortLimits.of(1L << 30, 2, 60_000, new ClientLimits(3, 0, 0))), 1);
     private final List<RawConnection> wires = new ArrayList<>();
     private String clusterHeader = "";
 

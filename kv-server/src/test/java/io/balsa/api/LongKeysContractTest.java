@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.http.HttpConfig;
 import io.balsa.node.Refusal;
 import java.io.IOException;
@@ -74,14 +75,15 @@ class LongKeysContractTest {
                 new HttpConfig(
                         "127.0.0.1",
                         0,
-                        connections,
-                        100,
-                        inFlightBytes,
-                        16 << 20,
-                        10_000,
-                        10_000,
-                        60_000,
-                        ClientLimits.DEFAULT),
+                        new PortLimits(
+                                connections,
+                                100,
+                                inFlightBytes,
+                                16 << 20,
+                                10_000,
+                                10_000,
+                                60_000,
+                                ClientLimits.DEFAULT)),
                 1);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.http.HttpConfig;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -28,7 +29,9 @@ class MalformedHttpTest {
 
     @RegisterExtension
     private static final TestServer server = new TestServer(
-            new HttpConfig("127.0.0.1", 0, 50, 8, 2 << 20, 128 << 20, 400, 400, 1_500, ClientLimits.DEFAULT), 1);
+            new HttpConfig(
+                    "127.0.0.1", 0, new PortLimits(50, 8, 2 << 20, 128 << 20, 400, 400, 1_500, ClientLimits.DEFAULT)),
+            1);
 
     private static RawConnection wire() throws IOException {
         return new RawConnection(server.port);

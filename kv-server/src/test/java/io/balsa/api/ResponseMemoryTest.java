@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,10 @@ final class ResponseMemoryTest {
 
     @RegisterExtension
     static final TestServer server = TestServer.withoutRaftLoop(
-            new HttpConfig("127.0.0.1", 0, 100, 100, 8 << 20, 17 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT),
+            new HttpConfig(
+                    "127.0.0.1",
+                    0,
+                    new PortLimits(100, 100, 8 << 20, 17 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT)),
             1);
 
     private final List<Socket> stalled = new ArrayList<>();

@@ -38,7 +38,8 @@ final class HeadFuzzTest implements FuzzTest {
 
     /** All requests, in words, up to the first that is no HTTP. */
     private static String read(byte[] input, int partBytes) {
-        ConnectionTimeouts times = new ConnectionTimeouts(new EmbeddedChannel(), HttpConfig.localhost(0), 0);
+        ConnectionTimeouts times = new ConnectionTimeouts(
+                new EmbeddedChannel(), HttpConfig.localhost(0).limits(), 0);
         Http1ServerConfig config = new Http1ServerConfig()
                 .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
                 .setMaxHeaderSize(Limits.HEADER_BYTES_MAX);

@@ -19,7 +19,9 @@ class ConfigImportListenerTest {
     })
     void aTokenIsKeptFromTheDefaultEndpointsUntilThePostProcessorsHaveRun(boolean waits, String properties) {
         StandardEnvironment environment = new StandardEnvironment();
-        environment.getPropertySources().addFirst(new SimpleCommandLinePropertySource(("--" + properties.replace(" ", " --")).split(" ", -1)));
+        environment
+                .getPropertySources()
+                .addFirst(new SimpleCommandLinePropertySource(("--" + properties.replace(" ", " --")).split(" ", -1)));
 
         assertThat(ConfigImportListener.hasTokenWithoutEndpoints(environment)).isEqualTo(waits);
     }

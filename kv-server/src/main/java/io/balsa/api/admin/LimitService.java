@@ -1,5 +1,6 @@
 package io.balsa.api.admin;
 
+import io.balsa.admission.PortLimits;
 import io.balsa.api.batch.BatchService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
@@ -8,7 +9,6 @@ import io.balsa.api.support.RoutePermission;
 import io.balsa.api.txn.TxnService;
 import io.balsa.api.watch.WatchService;
 import io.balsa.http.Exchange;
-import io.balsa.http.HttpConfig;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
 import io.balsa.http.Routes;
@@ -34,10 +34,11 @@ public final class LimitService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/limits", exchange -> limits(exchange, routes.config())).requires(RoutePermission.NOTHING);
+        routes.get("/v1/limits", exchange -> limits(exchange, routes.config().limits()))
+                .requires(RoutePermission.NOTHING);
     }
 
-    private void limits(Exchange exchange, HttpConfig http) {
+    private void limits(Exchange exchange, PortLimits http) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("keyBytes", Key.BYTES_MAX);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Response;
@@ -355,7 +356,9 @@ class BatchContractTest {
     void everyOperationCountsAsARequestInFlight() throws Exception {
         try (TestServer small = new TestServer(
                 new HttpConfig(
-                        "127.0.0.1", 0, 100, 5, 1 << 20, 128 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT),
+                        "127.0.0.1",
+                        0,
+                        new PortLimits(100, 5, 1 << 20, 128 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT)),
                 1)) {
             String put = "{'op':'put','key':'a','value':'x'}";
             small.node.hold();
