@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -52,6 +53,9 @@ final class ConfigImportListener implements SmartApplicationListener {
     /** The letters of the properties that determine whether and from where the files are loaded. */
     private static final Pattern CLIENT_SETTINGS =
             Pattern.compile("(balsa(config|deadline|embedded|endpoints|follow|tls|token)|springssl).*");
+    /** Matches endpoints that start with a URL or a placeholder. */
+    private static final Predicate<String> IS_UNENCRYPTED =
+            Pattern.compile("^(?i:https?://|\\$\\{)").asPredicate();
     /** The source in which the files of Spring Cloud's bootstrap context reach the post-processors. */
     private static final String BOOTSTRAP_FILES = "springCloudDefaultProperties";
 
@@ -192,7 +196,8 @@ final class ConfigImportListener implements SmartApplicationListener {
 
         /**
          * Returns what the loading depends on, starting with the client's settings. The files cannot change that, so their
-         * own properties are left out. The endpoints stay, because a post-processor may replace those of another cluster.
+         * own properties are left out. The endpoints stay, because a post-processor may replace those of another cluster,
+         * unless they are encrypted: decrypting them would look like such a replacement.
          */
         private List<?> settings() {
             Map<String, String> local = new HashMap<>();
@@ -202,9 +207,11 @@ final class ConfigImportListener implements SmartApplicationListener {
                         .ifBound(values -> values.forEach((name, value) -> local.put(letters(prefix + name), value)));
             }
             local.keySet().removeIf(CLIENT_SETTINGS.asMatchPredicate().negate());
-            loaded.definitions().keySet().stream()
-                    .filter(name -> !name.equals("balsa.endpoints"))
-                    .forEach(name -> local.remove(letters(name)));
+            loaded.definitions().forEach((name, values) -> {
+                if (!name.equals("balsa.endpoints") || !values.values().stream().allMatch(IS_UNENCRYPTED)) {
+                    local.remove(letters(name));
+                }
+            });
             return List.of(
                     local,
                     ConfigImport.requested(environment),

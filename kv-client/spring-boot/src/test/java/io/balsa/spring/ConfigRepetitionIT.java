@@ -401,6 +401,24 @@ class ConfigRepetitionIT {
 
     @Test
     @Tag("slow")
+    void encryptedEndpointsInTheFilesDoNotRedirectTheImport() {
+        try (TestCluster other = TestCluster.start(1)) {
+            files.push("application.yml", "host: db1\nbalsa.endpoints: ciphertext");
+            other.client().put(files.key("application.yml"), "host: wrong");
+            OwnPostProcessor.action = environment -> {
+                if ("ciphertext".equals(environment.getProperty("balsa.endpoints"))) {
+                    Map<String, Object> decrypted = Map.of("balsa.endpoints", other.url("n1"));
+                    environment.getPropertySources().addFirst(new MapPropertySource("decrypted", decrypted));
+                }
+            };
+            try (Instance instance = files.start()) {
+                assertThat(instance.resolve("${host} ${balsa.endpoints}")).isEqualTo("db1 " + other.url("n1"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aReconnectionRunsNothing() throws Exception {
         files.push("application.yml", "host: db1");
         Encryption.OWN_WRAPPER.enable();
