@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -305,6 +306,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
+    @Tag("extended")
     void aLongLockWaitCausesFewSearchesAndStillLeavesAHungLeader() throws Exception {
         FakeLocks locks = new FakeLocks();
         long holder = locks.enqueue();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -105,6 +106,7 @@ final class RetryTest {
 
     /** Which server is asked first is chance. */
     @Test
+    @Tag("extended")
     void nonBalsaEndpointIsSkipped() throws Exception {
         // A redirect to TLS is followed, so it leads to a server of this test.
         FakeServer plain = server(request -> Response.html(404)).scriptingEverything();

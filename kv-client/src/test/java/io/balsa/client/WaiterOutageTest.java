@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ final class WaiterOutageTest {
     }
 
     @Test
+    @Tag("extended")
     void waiterDoesNotActOnItsLockUntilARenewalHasSucceeded() throws Exception {
         CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
         run(20_000, request -> NO_LEADER);
@@ -138,6 +140,7 @@ final class WaiterOutageTest {
     }
 
     @Test
+    @Tag("extended")
     void waiterReleasesALockThatItCannotUseWithinATtl() {
         CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
         run(20_000, request -> NO_LEADER);
@@ -210,6 +213,7 @@ final class WaiterOutageTest {
 
     /** A poll that blocked at the new leader would use up its turn, and leave the other waits paused. */
     @Test
+    @Tag("extended")
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
         for (int i = 0; i < 20; i++) {
             var unused = lock().acquireAsync(FOREVER);
@@ -246,6 +250,7 @@ final class WaiterOutageTest {
     }
 
     @Test
+    @Tag("extended")
     void waiterRejoinsIfItsEntryHasExpired() {
         var unused = queue(LockAcquisition.Progress.IGNORED);
         run(20_000, request -> NO_LEADER);
@@ -349,6 +354,7 @@ final class WaiterOutageTest {
 
     /** Behind a balancer, the poll and the renewals can reach different servers. */
     @Test
+    @Tag("extended")
     void waiterRepeatsItsPollOnceAfterAnElection() {
         client.endpoints.recordTerm(leader, 2);
         var unused = queue(LockAcquisition.Progress.IGNORED);

@@ -218,6 +218,7 @@ final class TlsContractTest {
     }
 
     @Test
+    @Tag("extended")
     void stalledHandshakeTimesOut() throws IOException {
         int port = serve(tls(false, false));
         long start = System.nanoTime();

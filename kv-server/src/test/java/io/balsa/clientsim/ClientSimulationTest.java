@@ -28,6 +28,7 @@ final class ClientSimulationTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void oneSeedPasses() throws Exception {
         run(LongStream.of(3));
     }

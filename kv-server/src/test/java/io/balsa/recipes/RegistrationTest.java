@@ -59,6 +59,7 @@ final class RegistrationTest {
     }
 
     @Test
+    @Tag("extended")
     void keyReturnsAfterADeleteAndAfterARevocationAndEndsWithItsClient() {
         try (BalsaClient own = node.client().build()) {
             Registration registration = own.register("returns", "10.0.0.7", HOUR);

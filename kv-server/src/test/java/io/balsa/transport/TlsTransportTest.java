@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
+    @Tag("extended")
     void connectionWithoutATlsHandshakeIsClosed() throws Exception {
         Server n1 = serve(N1, tls(AUTHORITY.issue("n1"), false));
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), n1.port)) {

@@ -10,6 +10,7 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.PreconditionFailedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the benchmark's methods against a running cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 final class ClusterBenchmarkTest {
     private final EmbeddedServers servers = new EmbeddedServers(1);
     private final BalsaClient other = BalsaClient.connect(servers.urls().get(0));
