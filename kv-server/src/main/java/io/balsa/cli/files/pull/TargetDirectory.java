@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class TargetDirectory implements AutoCloseable {
     private static final Path DATA = Path.of(FileNames.DATA);
     private static final String LOCK = "lock";
+    private static final String NEXT = "next";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,17}");
     private static final Pattern DATA_TARGET =
             Pattern.compile(Pattern.quote(FileNames.STATE) + "/(" + NUMBER + ")/files");
@@ -206,7 +207,7 @@ final class TargetDirectory implements AutoCloseable {
     }
 
     private Path prepareLink(StoredVersion version) throws IOException {
-        Path link = state.resolve("next");
+        Path link = state.resolve(NEXT);
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, root.relativize(version.files()));
         PrivateFiles.flush(state);
@@ -223,8 +224,12 @@ final class TargetDirectory implements AutoCloseable {
     }
 
     private boolean isOwnLink(Path name) {
+        return isLink(root.resolve(name), DATA.resolve(name));
+    }
+
+    private static boolean isLink(Path link, Path target) {
         try {
-            return Files.readSymbolicLink(root.resolve(name)).equals(DATA.resolve(name));
+            return Files.readSymbolicLink(link).equals(target);
         } catch (IOException notALink) {
             return false;
         }
@@ -259,22 +264,26 @@ final class TargetDirectory implements AutoCloseable {
         for (long number : numbers()) {
             if (number != currentNumber() && !retired.containsKey(home(number))) {
                 StoredVersion version = StoredVersion.read(home(number));
-                if (version.deleteFiles()) {
-                    announce();
+                if (version.deleteFiles() && current != null) {
+                    var unused = prepareLink(current); // After a kill, the next start finds it and announces.
                 }
                 version.deleteHome();
             }
         }
+        announce();
         createMissingLinks(); // On a full disk, this needs the space of the deleted versions.
     }
 
     /**
-     * Replaces {@code ..data} with an equal link, to notify the programs that watch only the top level. Those that walk the whole
-     * directory have found both versions at the switch, and must read it again now that the old one is gone.
+     * Replaces {@code ..data} with an equal link, if one is prepared, to notify the programs that watch only the top level. Those
+     * that walk the whole directory have found both versions at the switch, and must read it again. A later deletion could fail that walk.
      */
     private void announce() throws IOException {
-        if (current != null && Files.isSymbolicLink(root.resolve(DATA))) {
-            Renames.atomically(prepareLink(current), root.resolve(DATA));
+        Path link = state.resolve(NEXT);
+        if (current != null
+                && isLink(link, root.relativize(current.files()))
+                && Files.isSymbolicLink(root.resolve(DATA))) {
+            Renames.atomically(link, root.resolve(DATA));
         }
     }
 

@@ -10,9 +10,11 @@ import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What programs see that open, walk or watch a pulled directory. */
 @Tag("extended")
@@ -77,6 +81,36 @@ final class LayoutTest extends SharedServer {
             assertThat(sub.poll(1, TimeUnit.MINUTES)).isNotNull();
             assertThat(top.poll(1, TimeUnit.MINUTES)).isNotNull();
         }
+    }
+
+    /** A walk fails if a directory disappears after it was listed, and Traefik walks again only for another event. */
+    @Test
+    void nothingIsDeletedAfterWatchersAreNotified() throws Exception {
+        try (TargetDirectory target = TargetDirectory.open(directory, Duration.ZERO);
+                WatchService watcher = directory.getFileSystem().newWatchService()) {
+            target.switchTo(version("1"));
+            target.switchTo(version("2"));
+            WatchKey key = target.state().register(watcher, ENTRY_CREATE, ENTRY_DELETE);
+            target.cleanUp();
+            List<String> events = new ArrayList<>();
+            while (events.size() < 3 && key.reset() && watcher.poll(1, TimeUnit.MINUTES) != null) {
+                key.pollEvents().forEach(event -> events.add(event.kind() + " " + event.context()));
+            }
+            assertThat(events).containsExactly("ENTRY_CREATE next", "ENTRY_DELETE 1", "ENTRY_DELETE next");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void nextStartNotifiesWatchersOnlyWithALinkToTheCurrentVersion(int number, boolean notifies) throws IOException {
+        try (TargetDirectory target = TargetDirectory.open(directory, Duration.ZERO)) {
+            target.switchTo(version("1"));
+        }
+        Path next = directory.resolve("..balsa/next");
+        Files.createSymbolicLink(next, Path.of("..balsa/" + number + "/files"));
+        TargetDirectory.open(directory, Duration.ZERO).close();
+        assertThat(Files.isSymbolicLink(next)).isEqualTo(!notifies);
+        assertThat(directory.resolve("sub/a")).hasContent("1");
     }
 
     @Test
