@@ -261,16 +261,19 @@ final class TargetDirectory implements AutoCloseable {
             return;
         }
         deleteObsoleteLinks();
-        for (long number : numbers()) {
-            if (number != currentNumber() && !retired.containsKey(home(number))) {
-                StoredVersion version = StoredVersion.read(home(number));
-                if (version.deleteFiles() && current != null) {
-                    var unused = prepareLink(current); // After a kill, the next start finds it and announces.
+        try {
+            for (long number : numbers()) {
+                if (number != currentNumber() && !retired.containsKey(home(number))) {
+                    StoredVersion version = StoredVersion.read(home(number));
+                    if (version.deleteFiles() && current != null) {
+                        var unused = prepareLink(current); // After a kill, the next start finds it and announces.
+                    }
+                    version.deleteHome();
                 }
-                version.deleteHome();
             }
+        } finally {
+            announce();
         }
-        announce();
         createMissingLinks(); // On a full disk, this needs the space of the deleted versions.
     }
 

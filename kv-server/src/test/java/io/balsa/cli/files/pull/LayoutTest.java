@@ -3,6 +3,7 @@ package io.balsa.cli.files.pull;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.balsa.cli.files.FilesServer.Run;
 import io.balsa.cli.files.SharedServer;
@@ -10,6 +11,7 @@ import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.FileTime;
@@ -90,13 +92,32 @@ final class LayoutTest extends SharedServer {
                 WatchService watcher = directory.getFileSystem().newWatchService()) {
             target.switchTo(version("1"));
             target.switchTo(version("2"));
+            target.switchTo(version("3"));
+            WatchKey top = directory.register(watcher, ENTRY_CREATE);
             WatchKey key = target.state().register(watcher, ENTRY_CREATE, ENTRY_DELETE);
             target.cleanUp();
+            Files.createFile(target.state().resolve("end"));
             List<String> events = new ArrayList<>();
-            while (events.size() < 3 && key.reset() && watcher.poll(1, TimeUnit.MINUTES) != null) {
+            while (!events.contains("ENTRY_CREATE end") && key.reset() && watcher.poll(1, TimeUnit.MINUTES) != null) {
                 key.pollEvents().forEach(event -> events.add(event.kind() + " " + event.context()));
             }
-            assertThat(events).containsExactly("ENTRY_CREATE next", "ENTRY_DELETE 1", "ENTRY_DELETE next");
+            assertThat(events)
+                    .startsWith("ENTRY_CREATE next", "ENTRY_DELETE 1")
+                    .endsWith("ENTRY_CREATE next", "ENTRY_DELETE 2", "ENTRY_DELETE next", "ENTRY_CREATE end");
+            assertThat(top.pollEvents()).extracting(WatchEvent::count).containsExactly(1);
+        }
+    }
+
+    @Test
+    void watchersAreNotifiedEvenIfALaterDeletionFails() throws Exception {
+        try (TargetDirectory target = TargetDirectory.open(directory, Duration.ZERO);
+                WatchService top = directory.getFileSystem().newWatchService()) {
+            target.switchTo(version("1"));
+            target.switchTo(version("2"));
+            Files.createDirectories(target.state().resolve("3/manifest"));
+            directory.register(top, ENTRY_CREATE);
+            assertThatIOException().isThrownBy(target::cleanUp);
+            assertThat(top.poll(1, TimeUnit.MINUTES)).isNotNull();
         }
     }
 
