@@ -3,6 +3,7 @@ package io.balsa.cli.cert;
 import io.balsa.tls.PeerCertificate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,13 @@ record Subject(String name, List<String> hosts) {
 
     /** Returns the subject of an existing certificate, for renewing it. */
     static Subject of(String name, X509Certificate earlier) {
+        try {
+            // Without its names, a server would be renewed as a client.
+            var unused = earlier.getSubjectAlternativeNames();
+        } catch (CertificateParsingException cause) {
+            throw new IllegalArgumentException(
+                    "the certificate contains malformed names: " + cause.getMessage(), cause);
+        }
         List<String> hosts = PeerCertificate.alternativeNames(earlier, HOSTS);
         return hosts.isEmpty() ? client(name) : server(name, hosts);
     }

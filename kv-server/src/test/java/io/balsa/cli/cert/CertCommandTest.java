@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,30 @@ final class CertCommandTest {
 
     private static Duration left(X509Certificate certificate) {
         return Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
+    }
+
+    @Test
+    @EnabledForJreRange(minVersion = 25, disabledReason = "JDK 17 does not report malformed names")
+    void renewalRejectsMalformedNames() throws IOException {
+        // Its only alternative name is an IP address of three bytes.
+        String malformed = """
+                -----BEGIN CERTIFICATE-----
+                MIIBgDCCASWgAwIBAgIUEiknpnaHt7tkQYb2ozllQ45YS6MwCgYIKoZIzj0EAwIw
+                DTELMAkGA1UEAwwCbjEwHhcNMjcwMTA1MDk0OTI3WhcNMjcwMjA0MDk0OTI3WjAN
+                MQswCQYDVQQDDAJuMTBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABMcmNiVvivpu
+                peggMVCjqwpAiKnrAJ7tkzHkkY5r5R5zuhGYFZ8TGeLu4WtJjo7JdVHeaQ9ja78S
+                82VY1Qf+AP+jYzBhMB0GA1UdDgQWBBSCTtQViUZTfoYFUAInHMMo2mViLTAfBgNV
+                HSMEGDAWgBSCTtQViUZTfoYFUAInHMMo2mViLTAPBgNVHRMBAf8EBTADAQH/MA4G
+                A1UdEQQHMAWHAwECAzAKBggqhkjOPQQDAgNJADBGAiEAlOimxk1o6xS81RRdB0dt
+                tsEXy26cn0RFOVtou8Apjs0CIQCixilVrL4IJkMhhLvKyUvl4vkeQhco2sRcyN7o
+                7871Mg==
+                -----END CERTIFICATE-----
+                """;
+        Files.createDirectories(file(""));
+        Files.writeString(file("n1.pem"), malformed);
+        assertThat(cert("--renew", "n1")).isEqualTo(2);
+        assertThat(terminal.err()).contains("the certificate contains malformed names");
+        assertThat(file("n1.pem")).hasContent(malformed);
     }
 
     @Test
