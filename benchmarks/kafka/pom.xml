@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>benchmarks-kafka</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Kafka's servers, for the benchmarks</name>
   <dependencies>

@@ -12,7 +12,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-client</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
