@@ -302,14 +302,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-1909adf6</id>
+            <id>api-of-58fbba43</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/1909adf6.jar</path>
+                  <path>${project.basedir}/src/released/58fbba43.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -349,14 +349,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-1909adf6</id>
+            <id>api-of-58fbba43</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/1909adf6.jar</path>
+                  <path>${project.basedir}/src/released/58fbba43.jar</path>
                 </file>
               </oldVersion>
             </configuration>

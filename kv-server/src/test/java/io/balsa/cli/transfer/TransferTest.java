@@ -342,7 +342,8 @@ final class TransferTest {
                 "c2f4f8b2",
                 "2dc84e28",
                 "684cc5bc",
-                "1909adf6")) {
+                "1909adf6",
+                "58fbba43")) {
             String backup = "src/test/resources/released/" + release + "/all.backup";
             server.load(server.balsa("export", "--backup", backup).succeeded().out())
                     .succeeded();

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 public final class Releases {
     public static final String FIRST = "2a941bb";
-    public static final String NEWEST = "1909adf6";
+    public static final String NEWEST = "58fbba43";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     public static final String RESTORED_REVISION = "7000000000000000";
