@@ -256,7 +256,7 @@ paths:
         Returns one page of the keys that match `prefix`, `start` and `end`, in byte order. Pass `cursor` to get the next page.
         Pages are read separately and may reflect different revisions, unless the first request has `revision`. The cursor then
         carries that revision, and fails with 410 once it has left the history. A page at a past revision may have fewer items
-        than `limit`, or none, although `more` is true.
+        than `limit`, or none, although `more` is true. Without history, use `since` to bring the pages to one revision.
 
         With the `key` parameter, this route behaves like `GET /v1/kv/{key}` and accepts the same parameters and headers.
       parameters:
@@ -270,6 +270,7 @@ paths:
         - $ref: '#/components/parameters/reverse'
         - $ref: '#/components/parameters/delimiter'
         - $ref: '#/components/parameters/count'
+        - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/raw'
         - $ref: '#/components/parameters/revision'
         - $ref: '#/components/parameters/consistency'
@@ -2396,6 +2397,15 @@ components:
       in: query
       description: Returns only the number of matching keys. Counting stops at 100,000.
       schema: {type: string, enum: ['', 'true', 'false']}
+    since:
+      name: since
+      in: query
+      description: |
+        Returns only the keys that were written after this revision, in their current state, and the deleted ones in `deleted`.
+        If the pages of a listing have different revisions, list again with the lowest of them here, and apply the result. Repeat
+        that until all pages of such a pass have one revision. Fails with 410 if the server's watch buffer does not reach back
+        that far; restart the listing then. It cannot be combined with `revision`, `delimiter` or `count`.
+      schema: {$ref: '#/components/schemas/Revision'}
     verbose:
       name: verbose
       in: query
@@ -3639,6 +3649,13 @@ components:
         deleted: {type: integer, format: int64, minimum: 0}
         revision: {$ref: '#/components/schemas/Revision'}
         prev: {$ref: '#/components/schemas/Previous'}
+    DeletedKey:
+      type: object
+      additionalProperties: false
+      required: [key]
+      properties:
+        key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
     ListedKey:
       description: A key in a listing. With the parameter `keys`, it has no `value` and `encoding`.
       type: object
@@ -3662,6 +3679,11 @@ components:
           type: array
           maxItems: 1000
           items: {$ref: '#/components/schemas/ListedKey'}
+        deleted:
+          description: The keys that were deleted after the revision `since`. Present only with that parameter. They count toward `limit`.
+          type: array
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/DeletedKey'}
         folders:
           type: array
           items: {type: string, minLength: 1}
@@ -3697,6 +3719,11 @@ components:
           type: array
           maxItems: 1000
           items: {$ref: '#/components/schemas/ListedKey'}
+        deleted:
+          description: The keys that were deleted after the revision `since`. Present only with that parameter. They count toward `limit`.
+          type: array
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/DeletedKey'}
         folders:
           type: array
           items: {type: string, minLength: 1}

@@ -103,7 +103,7 @@ public record Api(
         List<Service> services = List.of(
                 new ClusterHeader(cluster),
                 new KeyService(gateway),
-                new RangeService(gateway),
+                new RangeService(gateway, watches),
                 new VersionService(gateway),
                 new TimeService(gateway),
                 new HistoryService(gateway, authorizer),

@@ -69,6 +69,31 @@ public sealed interface Query {
         }
     }
 
+    /**
+     * Reads a page of only those keys that were written or deleted after a revision, in their current state. The result
+     * is a {@link QueryResult.Since}, a {@link QueryResult.Evicted}, or a {@link QueryResult.NoHistory} for a future
+     * revision.
+     *
+     * @param page without a delimiter; otherwise IllegalArgumentException
+     */
+    record Since(long revision, Page page) implements Query {
+        public Since {
+            if (page.delimiter() != null) {
+                throw new IllegalArgumentException("changed keys cannot be grouped into folders");
+            }
+        }
+
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onSince(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return true;
+        }
+    }
+
     /** Counts the keys of a range, up to {@code countMax}. */
     record Count(KeyRange range, long countMax) implements Query {
         @Override
@@ -349,6 +374,8 @@ public sealed interface Query {
         R onGet(Get get);
 
         R onPage(Page page);
+
+        R onSince(Since since);
 
         R onCount(Count count);
 

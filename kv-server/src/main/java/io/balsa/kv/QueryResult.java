@@ -25,6 +25,26 @@ public sealed interface QueryResult {
     }
 
     /**
+     * The result of {@link Query.Since}.
+     *
+     * @param written the changed keys that exist
+     * @param deleted the others, which count toward the page's limits too
+     */
+    record Since(Page written, List<Key> deleted) implements QueryResult {
+        @Override
+        public long revision() {
+            return written.revision();
+        }
+    }
+
+    /**
+     * This server no longer knows all the keys that a {@link Query.Since} asks for.
+     *
+     * @param oldest the smallest revision that the query accepts
+     */
+    record Evicted(long revision, long oldest) implements QueryResult {}
+
+    /**
      * The result of {@link Query.Lease}.
      *
      * @param ttlMillis the granted TTL; 0 if the lease does not exist

@@ -21,6 +21,9 @@ public final class ResultSizes {
         if (result instanceof QueryResult.One one) {
             return of(one.keyValue());
         }
+        if (result instanceof QueryResult.Since since) {
+            return of(new QueryResult.Page(0, since.written().items(), since.deleted(), null));
+        }
         if (result instanceof QueryResult.Page page) {
             return page.items().stream().mapToLong(ResultSizes::of).sum()
                     + page.folders().stream().mapToLong(Key::length).sum();

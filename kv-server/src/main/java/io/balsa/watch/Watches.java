@@ -87,6 +87,12 @@ public final class Watches {
         return true;
     }
 
+    /** Gives the change log its full size for a while, as a watch does. */
+    public synchronized void enlarge() {
+        watchedMillis = clockMillis.getAsLong();
+        log.setBytesMax(logBytesMax);
+    }
+
     void leave(int weight) {
         totalWeight.addAndGet(-weight);
         watchedMillis = clockMillis.getAsLong();

@@ -6,6 +6,7 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import static io.balsa.api.support.RevisionParameter.REVISION;
 import static io.balsa.api.support.WriteIds.WRITE_ID;
 
+import io.balsa.api.support.HistoryProblems;
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.PageCursor;
@@ -27,6 +28,7 @@ import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.watch.Watches;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -53,13 +55,16 @@ public final class RangeService implements Service {
     private static final Parameter REVERSE = new Parameter("reverse");
     private static final Parameter DELIMITER = new Parameter("delimiter");
     private static final Parameter COUNT = new Parameter("count");
+    private static final Parameter SINCE = new Parameter("since");
 
     private static final byte[] EMPTY = new byte[0];
 
     private final NodeGateway gateway;
+    private final Watches watches;
 
-    public RangeService(NodeGateway gateway) {
+    public RangeService(NodeGateway gateway, Watches watches) {
         this.gateway = gateway;
+        this.watches = watches;
     }
 
     @Override
@@ -76,6 +81,7 @@ public final class RangeService implements Service {
                         REVERSE,
                         DELIMITER,
                         COUNT,
+                        SINCE,
                         REVISION,
                         CONSISTENCY,
                         TIMEOUT);
@@ -94,7 +100,7 @@ public final class RangeService implements Service {
         KeyRange range = range(parameters);
         long revision = RevisionParameter.of(parameters);
         if (parameters.flag(COUNT)) {
-            for (Parameter parameter : new Parameter[] {CURSOR, LIMIT, KEYS, REVERSE, DELIMITER}) {
+            for (Parameter parameter : new Parameter[] {CURSOR, LIMIT, KEYS, REVERSE, DELIMITER, SINCE}) {
                 if (parameters.has(parameter)) {
                     throw new Refused(Problem.badRequest(
                             "the parameter 'count' cannot be combined with '" + parameter.name() + "'"));
@@ -124,6 +130,14 @@ public final class RangeService implements Service {
                 delimiter,
                 prefix == null ? 0 : prefix.length);
         boolean pinned = revision != RevisionParameter.ABSENT;
+        if (parameters.has(SINCE)) {
+            if (pinned || delimiter != null) {
+                throw new Refused(Problem.badRequest("the parameter 'since' cannot be combined with '"
+                        + (pinned ? REVISION : DELIMITER).name() + "'"));
+            }
+            gateway.read(exchange, new Query.Since(parameters.revision(SINCE), page), this::changed);
+            return;
+        }
         gateway.read(
                 exchange,
                 RevisionParameter.at(revision, page),
@@ -202,6 +216,26 @@ public final class RangeService implements Service {
         exchange.response().sendObject(200, json -> {
             page(exchange, json, result, pinned);
             json.field("revision", result.revision());
+        });
+    }
+
+    private void changed(Exchange exchange, Query query, QueryResult result) {
+        if (result instanceof QueryResult.Evicted evicted) {
+            watches.enlarge(); // For the client's next attempt.
+            exchange.response().send(HistoryProblems.of(evicted));
+            return;
+        }
+        QueryResult.Since since = (QueryResult.Since) result;
+        exchange.response().sendObject(200, json -> {
+            page(exchange, json, since.written(), false);
+            json.beginArray("deleted");
+            for (Key key : since.deleted()) {
+                json.beginObject();
+                json.keyFields(key.toBytes());
+                json.endObject();
+            }
+            json.endArray();
+            json.field("revision", since.revision());
         });
     }
 

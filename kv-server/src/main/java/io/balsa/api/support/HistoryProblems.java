@@ -51,6 +51,14 @@ public final class HistoryProblems {
                 .with("revision", current);
     }
 
+    public static Problem of(QueryResult.Evicted evicted) {
+        return Problem.of(
+                        COMPACTED,
+                        "this server knows only which keys have changed since revision " + evicted.oldest()
+                                + "; restart the listing")
+                .with("oldest", evicted.oldest());
+    }
+
     /** Reports that a watch cannot start before {@code oldest}. */
     public static Problem watchCompacted(long oldest) {
         return Problem.of(

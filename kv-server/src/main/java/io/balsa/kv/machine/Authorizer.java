@@ -249,6 +249,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onSince(Query.Since since) {
+        return onPage(since.page());
+    }
+
+    @Override
     public Boolean onCount(Query.Count count) {
         return access.isUserPermitted(user, Role.Permission.READ, count.range());
     }

@@ -144,6 +144,20 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
         return end;
     }
 
+    /** Returns the position after the last change, even if that is not published. Only for the writer's thread. */
+    long written() {
+        return written;
+    }
+
+    /**
+     * Returns a revision after which all changes are retained, and take at most about {@code bytes}. Only for the
+     * writer's thread.
+     */
+    long revisionBeforeLast(long bytes) {
+        long number = (written - bytes) >> blockShift;
+        return number <= oldestBlock ? evictedRevision : requireBlock(number - 1).lastRevision;
+    }
+
     @Override
     public void changed(long changeRevision, byte[] keyRecord, byte @Nullable [] record) {
         append(record == null ? REMOVED : PUT, changeRevision, keyRecord, record);

@@ -150,6 +150,11 @@ public final class ChangeReader {
         return view.getShort(at + KEY_LENGTH_AT);
     }
 
+    /** Returns a copy of the current key with its table prefix. */
+    byte[] keyRecord() {
+        return Tables.keyRecord(Key.wrap(Arrays.copyOfRange(bytes, keyFrom(), keyFrom() + keyBytes())));
+    }
+
     /** Returns whether the current change concerns a lock. Its key is then the lock's name. */
     public boolean isLockChange() {
         return bytes[at + KIND_AT] == ChangeLog.LOCK;

@@ -66,7 +66,8 @@ public final class KvStateMachine {
     /**
      * Creates a state machine on an existing or empty state.
      *
-     * @param changes receives the state's current revision immediately, and every change afterwards
+     * @param changes receives the state's current revision immediately, and every change afterwards. Only a
+     *     {@link ChangeLog} lets the state machine answer a {@link Query.Since}
      */
     public KvStateMachine(State state, ChangeListener changes) {
         this(state, changes, StateLimits.DEFAULT);
@@ -94,6 +95,7 @@ public final class KvStateMachine {
                 access,
                 rules,
                 historyQueries,
+                new ChangedKeys(state, changes instanceof ChangeLog log ? log : null),
                 query -> lookupEarlierAttempt(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, leaseTable, recorder, rules, pending);
         this.statistics = new LeaseStatistics(leaseTable);
@@ -313,10 +315,10 @@ public final class KvStateMachine {
     }
 
     /**
-     * Like {@link #query}, but splits long queries into slices. A count or a history query returns null once it has
-     * used {@code workMax} units of work, and the caller calls again to continue it.
+     * Like {@link #query}, but splits long queries into slices. A count, a search for changed keys or a history
+     * query returns null once it has used {@code workMax} units of work, and the caller calls again to continue it.
      *
-     * <p>A count keeps its progress only if no entry was applied between the calls. A history query keeps its progress
+     * <p>The first two keep their progress only if no entry was applied between the calls. A history query keeps its progress
      * only if the same query object is passed again.
      */
     public @Nullable QueryResult querySlice(Query query, long workMax) {

@@ -31,6 +31,7 @@ final class PageReader {
 
     private final List<KeyValue> items = new ArrayList<>();
     private final List<Key> folders = new ArrayList<>();
+    private final List<Key> deleted = new ArrayList<>();
     private long bytes;
     private byte @Nullable [] lastReturned;
     private boolean more;
@@ -59,6 +60,30 @@ final class PageReader {
             Queries.scan(state, start, end, query.reverse(), headBytes, this::visit);
         } while (scanAgain);
         return result(revision);
+    }
+
+    /** Returns whether a key record is in the range, and after the previous page. */
+    boolean covers(byte[] record) {
+        return Arrays.compareUnsigned(start, record) <= 0 && Arrays.compareUnsigned(record, end) < 0;
+    }
+
+    /** Reads only these key records, which are in the page's order, instead of {@link #read}. */
+    QueryResult.Since readChanged(Iterable<byte[]> records, long revision) {
+        int headBytes = query.keysOnly() ? Tables.KEY_METADATA_BYTES : Integer.MAX_VALUE;
+        for (byte[] record : records) {
+            int itemsBefore = items.size();
+            // Unlike a get, a scan can skip the value.
+            state.scanHeads(record, Arrays.copyOf(record, record.length + 1), false, headBytes, this::visit);
+            if (!more && items.size() == itemsBefore && fits(record.length - 1L)) {
+                Key key = Tables.key(record);
+                deleted.add(key);
+                lastReturned = key.sharedBytes();
+            }
+            if (more) {
+                break;
+            }
+        }
+        return new QueryResult.Since(result(revision), deleted);
     }
 
     QueryResult.Page result(long revision) {
@@ -111,7 +136,7 @@ final class PageReader {
 
     /** Adds the item's size to the page and returns true, or returns false if it belongs on the next page. */
     private boolean fits(long itemBytes) {
-        int itemCount = items.size() + folders.size();
+        int itemCount = items.size() + folders.size() + deleted.size();
         if (itemCount == limit || (itemCount > 0 && bytes + itemBytes > query.bytesMax())) {
             more = true;
             return false;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers queries from a {@link State} without changing it. Owned by the state machine's thread. */
 final class Queries implements Query.Handler<QueryResult> {
-    /** A sentinel result for a history query that has paused and must be resumed. */
+    /** A sentinel result for a query that has paused and must be resumed. */
     private static final QueryResult UNFINISHED = new QueryResult.Allowed(-1);
 
     private final MeteredState state;
@@ -30,6 +30,7 @@ final class Queries implements Query.Handler<QueryResult> {
     private final Function<Query.EarlierAttempt, IdempotencyLookup> idempotencyLookup;
     private final HistoryQueries history;
     private final KeyCounter counter;
+    private final ChangedKeys changedKeys;
     private long sliceWork = Long.MAX_VALUE;
 
     Queries(
@@ -40,6 +41,7 @@ final class Queries implements Query.Handler<QueryResult> {
             AccessTable access,
             VersionRules rules,
             HistoryQueries history,
+            ChangedKeys changedKeys,
             Function<Query.EarlierAttempt, IdempotencyLookup> idempotencyLookup) {
         this.state = state;
         this.revision = revision;
@@ -49,6 +51,7 @@ final class Queries implements Query.Handler<QueryResult> {
         this.rules = rules;
         this.idempotencyLookup = idempotencyLookup;
         this.history = history;
+        this.changedKeys = changedKeys;
         this.counter = new KeyCounter(state);
     }
 
@@ -78,6 +81,11 @@ final class Queries implements Query.Handler<QueryResult> {
     @Override
     public QueryResult onPage(Query.Page page) {
         return new PageReader(state, page).read(revision.last());
+    }
+
+    @Override
+    public QueryResult onSince(Query.Since query) {
+        return Objects.requireNonNullElse(changedKeys.read(query, revision.last(), workEnd()), UNFINISHED);
     }
 
     @Override

@@ -54,6 +54,49 @@ class RangeContractTest {
     }
 
     @Test
+    void sinceListsTheCurrentStateOfTheChangedKeys() {
+        for (String key : List.of("since/gone", "since/kept", "since/twice")) {
+            server.put("/v1/kv/" + key, "old");
+        }
+        String changes = "/v1/kv?prefix=since/&since="
+                + server.get("/v1/kv?prefix=since/").json().path("revision").asLong();
+        server.put("/v1/kv/since/twice", "overwritten");
+        server.delete("/v1/kv/since/gone");
+        server.put("/v1/kv/since-other", "x");
+        long last = server.put("/v1/kv/since/twice", "new")
+                .json()
+                .path("modRevision")
+                .asLong();
+
+        JsonNode all = server.get(changes).json();
+        assertThat(all.findValuesAsText("key")).containsExactly("since/twice", "since/gone");
+        assertThat(all.findValuesAsText("value")).containsExactly("new");
+        assertThat(all.path("revision").asLong()).isEqualTo(last);
+        JsonNode first = server.get(changes + "&limit=1").json();
+        assertThat(first.path("deleted").findValuesAsText("key")).containsExactly("since/gone");
+        assertThat(first.path("items")).isEmpty();
+        JsonNode second = server.get(
+                        changes + "&limit=1&keys&cursor=" + first.path("cursor").asText())
+                .json();
+        assertThat(second.findValuesAsText("key")).containsExactly("since/twice");
+        assertThat(second.findValues("value")).isEmpty();
+        assertThat(second.path("more").asBoolean()).isFalse();
+    }
+
+    @Test
+    void sinceIsRejectedWhereItHasNoMeaning() {
+        for (String other : List.of("count", "delimiter=/", "revision=now")) {
+            assertThat(server.get("/v1/kv?since=0&" + other)
+                            .json()
+                            .path("detail")
+                            .asText())
+                    .contains("'since'", "cannot be combined");
+        }
+        assertThat(server.get("/v1/kv?since=999999999").json().path("code").asText())
+                .isEqualTo("future_revision");
+    }
+
+    @Test
     void listingWithADelimiterGroupsNestedKeysIntoFolders() {
         for (String key : List.of("dir/a/1", "dir/a/2", "dir/b", "dir/c/1")) {
             server.put("/v1/kv/" + key, "x");
