@@ -8,6 +8,7 @@ import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -891,9 +892,43 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Lists keys, fetching further pages as the stream is consumed. Each page is a separate call with its own deadline,
-     * so the result is not a snapshot: a key that changes may appear in its old or new state. A key that exists
-     * throughout appears exactly once.
+     * Lists keys as they were at one revision, so that the result never shows a part of a transaction. The call reads all
+     * entries into memory, in several requests of which each has its own deadline. To process only some of the entries,
+     * or more than fit into memory, use {@link #listPage}, {@link #scan} or {@link History#pin}.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return a stream of the matching entries
+     * @throws NotAppliedException if a request fails; with the code {@code listing_too_large} if the entries need more
+     *     than a quarter of the heap, or {@code listing_too_busy} if they change faster than they can be read
+     */
+    public Stream<KeyValue> list(ListQuery query, CallOption... options) {
+        return new ConsistentListing(calls, query, calls.options(options), null, ConsistentListing.defaultBytesMax())
+                .read()
+                .entries();
+    }
+
+    /**
+     * Like {@link #list}, but also returns the revision, and keeps the pages in a collection of your choice, such as one
+     * that is backed by a file. Only the keys that change during the call count toward the limit on memory.
+     *
+     * @param query the keys to select
+     * @param buffer a collection that iterates in insertion order. The call clears it, and the result reads from it; its
+     *     own content need not be of one revision
+     * @param options overrides of the client's defaults for this call
+     * @return the matching entries and their revision
+     * @throws NotAppliedException as for {@link #list}
+     */
+    public Listing listWithBuffer(ListQuery query, Collection<KeyValue> buffer, CallOption... options) {
+        Objects.requireNonNull(buffer, "buffer is null");
+        return new ConsistentListing(calls, query, calls.options(options), buffer, ConsistentListing.defaultBytesMax())
+                .read();
+    }
+
+    /**
+     * Scans keys, fetching further pages as the stream is consumed. Unlike {@link #list}, it has no limit, but <b>is not
+     * a snapshot</b>: a transaction may appear in part. A key that exists throughout appears exactly once, in its old or
+     * new state.
      *
      * @param query the keys to select
      * @param options overrides of the client's defaults for this call
@@ -901,7 +936,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if a page cannot be read; consuming the stream can also throw it, with the code
      *     {@code cluster_replaced} if the first page came from a cluster that has since been replaced
      */
-    public Stream<KeyValue> list(ListQuery query, CallOption... options) {
+    public Stream<KeyValue> scan(ListQuery query, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
         return KeyCalls.allPages(query, next -> pages.await(KeyCalls.page(next, calls.options(options))));
     }
@@ -964,24 +999,25 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Watches keys for changes. The listener receives each revision once, complete and in order.
      *
-     * <p>The watch runs until it is closed, the client is closed, or access is denied. After a connection failure, it
-     * resumes on another server. If the missed changes are no longer available, it calls {@link WatchListener#reset}.
+     * <p>The watch runs until it is closed, the client is closed, or it {@linkplain Watch#failed fails}. After a connection
+     * failure, it resumes on another server. If the missed changes are no longer available, the listener gets the net
+     * changes, or a call of its own {@link WatchListener#reset} method.
      *
      * <p>The watch sees every write made after this method returns. To guarantee this, the method waits until a server
-     * has started the watch, unless {@link Watched#from} sets the starting point. It returns earlier if all servers
-     * have failed, the client's deadline has passed, the thread is interrupted, or it is called on the client's I/O or
-     * timer thread. The watch then starts in the background and begins with {@code reset(0)}.
+     * has started the watch, unless {@link Watched#from} sets the starting point. The wait ends early if the client's
+     * deadline has passed, the thread is interrupted, or it is the client's I/O or timer thread. The method then throws,
+     * unless the watch has {@link Watched#initial} or the listener has its own {@code reset} method. Such a watch starts in
+     * the background instead, also as soon as all servers have failed, and begins with the listing or {@code reset(0)}.
      *
      * <p>To keep a copy of the keys and react to its changes, use {@link CachedPrefix#onChange} instead.
      *
      * @param what the keys to watch, and the starting point
      * @param listener the listener to notify
      * @return the watch, which the caller must close
-     * @throws NotAppliedException if the client is closed
+     * @throws NotAppliedException if the client is closed, or the watch could not start
      */
     public Watch watch(Watched what, WatchListener listener) {
-        Duration wait = calls.mustNotBlock() ? Duration.ZERO : calls.options().deadline();
-        return calls.watches().openAndWait(what, listener, wait);
+        return calls.watches().openAndWait(what, listener, calls.options().deadline(), !calls.mustNotBlock());
     }
 
     /**
@@ -989,7 +1025,7 @@ public final class BalsaClient implements AutoCloseable {
      *
      * @param what the keys to watch, and the starting point
      * @param listener the listener to notify
-     * @return a future that completes when {@link #watch} would return
+     * @return a future that completes when {@link #watch} would return or throw
      */
     public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
         return calls.watches().openAsync(what, listener, calls.options().deadline());

@@ -30,7 +30,8 @@ public final class Changes {
     /**
      * Returns the revision that made these changes. The value 0 marks existing keys that were requested with
      * {@link Watched#initial}. That listing can arrive in several parts, and a key can reappear as updated or deleted.
-     * It is complete at the next {@link WatchListener#progress} call.
+     * It is complete at the next {@link WatchListener#progress} call. The same applies to
+     * {@linkplain WatchListener#reset net changes} of more than 8 MiB.
      *
      * @return the revision, or 0 for the initial listing
      */

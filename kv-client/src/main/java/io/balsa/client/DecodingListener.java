@@ -22,6 +22,10 @@ final class DecodingListener<T> implements WatchListener {
         this.listener = listener;
     }
 
+    TypedListener<T> typed() {
+        return listener;
+    }
+
     @Override
     public void changed(Changes changes) {
         List<TypedChange<T>> decoded = new ArrayList<>(changes.changes().size());

@@ -2,7 +2,9 @@ package io.balsa.client;
 
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.KeyPage;
 import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Precondition;
@@ -99,12 +101,26 @@ final class KeyCalls {
 
     /** Builds the call for one page at {@code revision}, or of the current state if that is null. */
     static Calls.Call<Page> page(ListQuery query, @Nullable Long revision, CallOptions options) {
-        RequestTarget target = range(query, revision)
+        return UnbatchedCalls.read("list", null, pageTarget(query, revision), Responses::page, options);
+    }
+
+    /** Builds the call for one page of the current state, whose result includes its revision. */
+    static Calls.Call<KeyPage> keyPage(ListQuery query, CallOptions options) {
+        return UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
+    }
+
+    /** Builds the call for one page of the keys that were written or deleted after a revision. */
+    static Calls.Call<KeyPage> changes(ListQuery query, long since, CallOptions options) {
+        RequestTarget target = pageTarget(query, null).with("since", since);
+        return UnbatchedCalls.read("list", null, target, KeyPage::readChanges, options);
+    }
+
+    private static RequestTarget pageTarget(ListQuery query, @Nullable Long revision) {
+        return range(query, revision)
                 .with("limit", (Object) query.pageSize())
                 .with("cursor", (Object) query.cursor())
                 .flag("keys", query.keysOnly())
                 .flag("reverse", query.reverse());
-        return UnbatchedCalls.read("list", null, target, Responses::page, options);
     }
 
     /** Fetches the first page immediately, and the others on demand. */
@@ -124,6 +140,15 @@ final class KeyCalls {
     static Calls.Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
         return UnbatchedCalls.read(
                 "count", null, range(query, revision).flag("count", true), Responses::count, options);
+    }
+
+    /** A count, and the revision that it shows. */
+    record Counted(KeyCount count, long revision) {}
+
+    static Calls.Call<Counted> counted(ListQuery query, CallOptions options) {
+        Operation.Decoder<Counted> decoder = reply ->
+                new Counted(Responses.count(reply), NumberFields.of(reply).need("revision"));
+        return UnbatchedCalls.read("list", null, range(query, null).flag("count", true), decoder, options);
     }
 
     private static RequestTarget range(ListQuery query, @Nullable Long revision) {

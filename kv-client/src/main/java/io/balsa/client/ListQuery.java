@@ -22,7 +22,7 @@ public record ListQuery(
         boolean keysOnly,
         boolean reverse,
         @Nullable String cursor) {
-    private static final int PAGE_SIZE = 100;
+    static final int PAGE_SIZE = 100;
 
     /**
      * Creates an instance from its components.
@@ -90,7 +90,8 @@ public record ListQuery(
     }
 
     /**
-     * Sets the page size. The default is 100, and a server may return fewer entries.
+     * Sets the page size. A server may return fewer entries. The default is 100, which {@link BalsaClient#list} raises to
+     * 1,000 on a fast connection.
      *
      * @param size the maximum number of entries per page
      * @return the modified copy

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.support.Backoff;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,6 +18,7 @@ final class RetryingListener implements WatchListener, AutoCloseable {
     private final WatchListener listener;
     private final BooleanSupplier isClientClosing;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<NotAppliedException> failed = new CompletableFuture<>();
 
     RetryingListener(Watched what, WatchListener listener, BooleanSupplier isClientClosing) {
         this.isClientClosing = isClientClosing;
@@ -46,7 +48,15 @@ final class RetryingListener implements WatchListener, AutoCloseable {
 
     @Override
     public void refused(NotAppliedException reason) {
-        deliver(() -> listener.refused(reason));
+        if (!isClosed()) {
+            deliver(() -> listener.refused(reason));
+            failed.complete(reason);
+        }
+    }
+
+    /** See {@link Watch#failed}. */
+    CompletableFuture<NotAppliedException> failed() {
+        return failed.copy();
     }
 
     private void deliver(Runnable call) {

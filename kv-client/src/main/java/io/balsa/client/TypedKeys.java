@@ -255,13 +255,25 @@ public final class TypedKeys<T> {
     }
 
     /**
+     * Scans and decodes keys, as described for {@link BalsaClient#scan} and {@link #list}.
+     *
+     * @param query the keys to select; the query must include values
+     * @param options overrides of the client's defaults for this call
+     * @return a stream of the matching entries
+     * @throws NotAppliedException if the request fails
+     */
+    public Stream<TypedValue<T>> scan(ListQuery query, CallOption... options) {
+        return client.scan(query, options).map(this::decoded);
+    }
+
+    /**
      * Watches keys and decodes their values, as described for {@link BalsaClient#watch}. A value that cannot be decoded
      * does not stop the watch: see {@link TypedListener#undecodable}.
      *
      * @param what the keys to watch, and the starting point
      * @param listener the listener to notify
      * @return the watch, which the caller must close
-     * @throws NotAppliedException if the client is closed
+     * @throws NotAppliedException if the client is closed, or the watch could not start
      */
     public Watch watch(Watched what, TypedListener<T> listener) {
         Objects.requireNonNull(what, "what is null");

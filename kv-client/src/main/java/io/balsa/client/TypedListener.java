@@ -29,8 +29,8 @@ public interface TypedListener<T> {
     }
 
     /**
-     * Called when changes may have been missed; see {@link WatchListener#reset}. The default implementation logs a
-     * warning.
+     * Called when changes may have been missed, if the listener overrides this method. Otherwise it gets the net
+     * changes; see {@link WatchListener#reset}.
      *
      * @param revision the last revision that was completely delivered, or 0 if none was
      */
@@ -53,7 +53,7 @@ public interface TypedListener<T> {
     default void disconnected(String reason) {}
 
     /**
-     * Called when the watch stops; see {@link WatchListener#refused}. The default implementation logs a warning.
+     * Called when the watch stops; see {@link WatchListener#refused}, also for the default implementation.
      *
      * @param reason the cause, such as an {@link UnauthenticatedException} or {@link ForbiddenException}
      */

@@ -13,7 +13,8 @@ import java.util.logging.Logger;
 @FunctionalInterface
 public interface WatchListener {
     /**
-     * Called with all changes that one revision made to the watched keys, or with a part of the initial listing.
+     * Called with all changes that one revision made to the watched keys, with a part of the initial listing, or with
+     * the {@linkplain #reset net changes} after a gap.
      *
      * @param changes the changes; see {@link Changes#revision}
      */
@@ -22,10 +23,22 @@ public interface WatchListener {
     /**
      * Called when changes may have been missed, because the history was compacted or the cluster was replaced. Discard
      * any cached state. With {@link Watched#initial}, all existing keys are delivered next. Otherwise only new changes
-     * follow, so read the keys again in this method. The default implementation logs a warning.
+     * follow, so read the keys again in this method. It is also called before the first change if
+     * {@link BalsaClient#watch} returned before a server had started the watch.
      *
-     * <p>This method is also called before the first change if {@link BalsaClient#watch} returned before a server had
-     * started the watch.
+     * <p><b>Only a listener that overrides this method gets the call.</b> For any other, the watch loads its keys when it
+     * starts, and remembers their names. After a gap, it passes the net changes to {@link #changed}: a put for each key
+     * that is new or different, and a delete for each that is gone. It {@linkplain #refused stops} with the code
+     * {@code changes_missed} instead:
+     *
+     * <ul>
+     *   <li>if the watch has more than about 100,000 keys;
+     *   <li>if the keys and values that it loaded without {@link Watched#initial} exceeded 32 MiB, or took more than half
+     *       of the client's deadline;
+     *   <li>if it has {@link Watched#withPrevious}, or has not yet caught up from {@link Watched#from}.
+     * </ul>
+     *
+     * <p>The default implementation logs a warning, for a listener that delegates to it.
      *
      * @param revision the last revision that was completely delivered, or 0 if none was
      */
@@ -53,14 +66,23 @@ public interface WatchListener {
     default void disconnected(String reason) {}
 
     /**
-     * Called when the watch stops because access is denied, or because it needs previous values and history is off. No
-     * further calls follow. The default implementation logs a warning.
+     * Called when the watch stops because access is denied, because it needs previous values and history is off, or
+     * because it has {@linkplain #reset missed changes}. No further calls follow. The default implementation logs a
+     * warning, and passes missed changes to the thread's {@link Thread.UncaughtExceptionHandler} too.
      *
      * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}, or an exception with the code
-     *     {@code history_off}
+     *     {@code history_off} or {@code changes_missed}
+     * @see Watch#failed
      */
     default void refused(NotAppliedException reason) {
+        boolean isGap = reason.code().equals(NetChanges.CHANGES_MISSED);
         Logger.getLogger(BalsaClient.class.getName())
-                .log(Level.WARNING, "a watch stopped because the servers rejected it: {0}", reason.getMessage());
+                .log(
+                        Level.WARNING,
+                        isGap ? "a watch stopped: {0}" : "a watch stopped because the servers rejected it: {0}",
+                        reason.getMessage());
+        if (isGap) {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), reason);
+        }
     }
 }

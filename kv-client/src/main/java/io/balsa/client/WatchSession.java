@@ -63,27 +63,33 @@ final class WatchSession implements Watch {
     private final @Nullable ClusterListener clusterListener;
     private final @Nullable TlsListener tlsListener;
     private final RetryingListener listener;
-    private final WatchCursor cursor;
+    /** Stands between the cursor and a listener that does not handle gaps; otherwise null. */
+    private final @Nullable NetChanges netChanges;
+
     private final Watches watches;
     private final Runnable ended;
     private final StepChain steps;
     private final RetryPacer.Job job;
     /**
-     * Unblocks the caller of {@code watch()}: with true if a server has started the watch, or false if the caller stops
-     * waiting first. It completes before any listener call, because the listener may wait for that caller.
+     * Unblocks the caller of {@code watch()}: with true if a server has started the watch, and otherwise as
+     * {@link #stopWaiting} decides. It completes before any listener call, because the listener may wait for that caller.
      */
     private final CompletableFuture<Boolean> started;
 
     /** The cluster to which the cursor's revisions refer. */
     private volatile Cluster cluster;
 
+    /** What the servers are asked for, which {@link #netChanges} can choose. */
+    private Watched request;
+
+    private WatchCursor cursor;
     private boolean hasStartingPoint;
 
     private final Set<Endpoint> tried = new HashSet<>();
     /** The servers with which TLS has failed since the last event. */
     private final Set<Endpoint> tlsFailed = new HashSet<>();
 
-    private String lastFailure = "";
+    private volatile String lastFailure = "";
     private long nextMoveNanos;
     /** Whether any server has sent an event in the current round of connection attempts. */
     private boolean hasReceivedEventThisRound;
@@ -105,14 +111,23 @@ final class WatchSession implements Watch {
     private final ByteArrayOutputStream errorBody = new ByteArrayOutputStream();
     private volatile HttpTransport.@Nullable Stream stream;
 
+    /** @param deadline the time in which the watch must start, or null if the listener handles gaps itself */
     WatchSession(
-            Watched what, WatchListener listener, Watches watches, Runnable ended, CompletableFuture<Boolean> started) {
+            Watched what,
+            WatchListener listener,
+            @Nullable Duration deadline,
+            Watches watches,
+            Runnable ended,
+            CompletableFuture<Boolean> started) {
         this.what = what;
         this.clusterListener = listener instanceof ClusterListener remembering ? remembering : null;
         this.cluster = watches.endpoints.cluster();
         this.tlsListener = listener instanceof TlsListener reporting ? reporting : null;
         this.listener = new RetryingListener(what, listener, watches::isClosing);
-        this.cursor = new WatchCursor(what, this.listener);
+        this.netChanges =
+                deadline == null ? null : new NetChanges(what, this.listener, watches.timer::nanoTime, deadline);
+        this.request = netChanges == null ? what : netChanges.firstRequest();
+        this.cursor = new WatchCursor(request, netChanges == null ? this.listener : netChanges);
         this.watches = watches;
         this.nextMoveNanos = watches.timer.nanoTime();
         this.ended = ended;
@@ -123,6 +138,27 @@ final class WatchSession implements Watch {
 
     void start() {
         steps.start(this::connectInBackground);
+    }
+
+    /** Returns whether the listener could not be told of the writes that a late start would miss. */
+    private boolean mustStartInTime() {
+        return netChanges != null && !what.isInitial();
+    }
+
+    /**
+     * Ends the caller's wait for the start, unless that is over. The watch then starts in the background, or fails with
+     * this error. Thread-safe.
+     */
+    void stopWaiting(String code, String why) {
+        if (!mustStartInTime()) {
+            started.complete(false);
+        } else if (started.completeExceptionally(
+                new NotAppliedException(
+                        code,
+                        "watch: failed: " + why + (lastFailure.isEmpty() ? "" : " (" + lastFailure + ")")
+                                + "; to start it in the background, use Watched.initial() or override the listener's reset method"))) {
+            close();
+        }
     }
 
     private void connectInBackground() {
@@ -167,6 +203,9 @@ final class WatchSession implements Watch {
         leaveReplacedCluster();
         cluster = watches.endpoints.cluster();
         cursor.restart();
+        if (netChanges != null) {
+            netChanges.clusterReplaced();
+        }
         tried.clear();
     }
 
@@ -175,14 +214,17 @@ final class WatchSession implements Watch {
         if (listener.isClosed()) {
             return;
         }
+        var unused = changeRequest(); // The last read may have failed after it had completed a listing.
         if (cluster.isReplaced()) {
             followReplacement();
         }
         Endpoint chosen = watches.endpoints.choose(false, tried);
         if (chosen == null) {
             tried.clear();
-            started.complete(false);
-            if (!hasReceivedEventThisRound && !isDisconnected) {
+            if (!mustStartInTime()) {
+                started.complete(false);
+            }
+            if (!hasReceivedEventThisRound && !isDisconnected && started.isDone()) {
                 isDisconnected = true;
                 listener.disconnected(lastFailure);
             }
@@ -203,7 +245,7 @@ final class WatchSession implements Watch {
             cursor.startedLate(); // The last connection ended before it delivered a revision to resume from.
         }
         HttpTransport.Stream opened =
-                watches.transport.stream(chosen, what.request(cursor.begin()).expecting(cluster));
+                watches.transport.stream(chosen, request.request(cursor.begin()).expecting(cluster));
         stream = opened;
         readNext(opened);
     }
@@ -246,7 +288,24 @@ final class WatchSession implements Watch {
             reconnect(OneLine.of(String.valueOf(error.getMessage())));
             return;
         }
-        readNext(from);
+        if (changeRequest()) {
+            from.close();
+            tried.clear();
+            connect();
+        } else {
+            readNext(from);
+        }
+    }
+
+    /** Returns whether {@link #netChanges} has chosen another request, which needs a new connection. */
+    private boolean changeRequest() {
+        Watched next = netChanges == null ? null : netChanges.nextRequest();
+        if (netChanges == null || next == null) {
+            return false;
+        }
+        request = next;
+        cursor = new WatchCursor(next, netChanges);
+        return true;
     }
 
     /** Reports, once per outage, that TLS has failed with every server. The watch keeps reconnecting. */
@@ -256,7 +315,9 @@ final class WatchSession implements Watch {
                 && tlsFailed.add(currentEndpoint)
                 && watches.endpoints.choose(false, tlsFailed) == null) {
             String why = currentEndpoint + ": " + OneLine.of(String.valueOf(failure.getMessage()));
-            if (tlsListener == null || !tlsListener.tlsFailed(why)) {
+            if (mustStartInTime() && !started.isDone()) {
+                stopWaiting("tls_failed", why);
+            } else if (tlsListener == null || !tlsListener.tlsFailed(why)) {
                 Logger.getLogger(BalsaClient.class.getName())
                         .warning("the " + this + " cannot connect (tls_failed); retrying: " + why);
             }
@@ -269,7 +330,8 @@ final class WatchSession implements Watch {
             heartbeat();
             return;
         }
-        if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
+        boolean isDelivered = event.type() == WatchEvent.Type.CHANGE && (netChanges == null || !netChanges.isLoading());
+        if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || isDelivered)) {
             hasStartingPoint = true;
 
             started.complete(true);
@@ -335,7 +397,7 @@ final class WatchSession implements Watch {
     }
 
     /**
-     * Stops the watch because the server rejected it. If authentication failed and the client's token has changed since
+     * Stops the watch because the server rejected it, or changes were missed. If authentication failed and the client's token has changed since
      * the request was sent, reconnects once with the new token instead.
      */
     private void denied(NotAppliedException why) {
@@ -368,6 +430,11 @@ final class WatchSession implements Watch {
             job.reset();
         }
         connect();
+    }
+
+    @Override
+    public CompletableFuture<NotAppliedException> failed() {
+        return listener.failed();
     }
 
     @Override

@@ -92,8 +92,8 @@ public final class Watched {
     }
 
     /**
-     * Delivers the existing keys first, and again after each {@link WatchListener#reset}. This lets a listener maintain
-     * a complete copy of the keys.
+     * Delivers the existing keys first, and again after each call of the listener's own {@link WatchListener#reset}
+     * method. This lets a listener maintain a complete copy of the keys.
      *
      * @return the modified copy
      */
@@ -102,8 +102,8 @@ public final class Watched {
     }
 
     /**
-     * Starts the watch at a revision. If that revision has been compacted, the watch begins with
-     * {@link WatchListener#reset}. In combination with {@link #initial}, the existing keys are delivered only after a
+     * Starts the watch at a revision. If that revision has been compacted, the watch begins with the listener's own
+     * {@link WatchListener#reset} method, or {@linkplain Watch#failed fails} if it has none. In combination with {@link #initial}, the existing keys are delivered only after a
      * reset.
      *
      * @param revision the first revision to deliver
@@ -125,6 +125,14 @@ public final class Watched {
      */
     public Watched withPrevious() {
         return new Watched(selectors, initial, from, true);
+    }
+
+    Watched fromNow() {
+        return new Watched(selectors, initial, -1, previous);
+    }
+
+    boolean hasPrevious() {
+        return previous;
     }
 
     boolean isInitial() {

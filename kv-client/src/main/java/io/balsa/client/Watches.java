@@ -65,53 +65,65 @@ final class Watches implements AutoCloseable {
      * @param ended runs when the watch is closed, possibly twice
      */
     Watch open(Watched what, WatchListener listener, Runnable ended) {
-        return open(what, listener, ended, CompletableFuture.completedFuture(true));
+        return start(new WatchSession(what, listener, null, this, ended, CompletableFuture.completedFuture(true)));
     }
 
-    /** Opens a watch and waits up to {@code wait} until a server has started it. */
-    Watch openAndWait(Watched what, WatchListener listener, Duration wait) {
+    /** Opens an application's watch. If it {@code mayWait}, waits up to the deadline until a server has started it. */
+    Watch openAndWait(Watched what, WatchListener listener, Duration deadline, boolean mayWait) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        Watch watch = open(what, listener, () -> {}, started);
+        WatchSession watch = open(what, listener, deadline, started);
         try {
-            FutureWaits.get(started, wait.toNanos());
+            FutureWaits.get(started, mayWait ? deadline.toNanos() : 0);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            started.complete(false);
+            watch.stopWaiting("interrupted", "the thread was interrupted");
         } catch (ExecutionException | TimeoutException late) {
-            started.complete(false);
+            watch.stopWaiting("deadline", mayWait ? late(deadline) : "this thread must not block; use watchAsync");
         } catch (RuntimeException | Error waitFailed) {
             watch.close();
             throw waitFailed;
         }
+        if (started.handle((inTime, failure) -> failure).getNow(null) instanceof BalsaException notStarted) {
+            throw notStarted.inCallersThread();
+        }
         return watch;
     }
 
-    CompletableFuture<Watch> openAsync(Watched what, WatchListener listener, Duration wait) {
+    CompletableFuture<Watch> openAsync(Watched what, WatchListener listener, Duration deadline) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        Watch watch;
+        WatchSession watch;
         try {
-            watch = open(what, listener, () -> {}, started);
+            watch = open(what, listener, deadline, started);
         } catch (NotAppliedException clientClosed) {
             return CompletableFuture.failedFuture(clientClosed);
         }
-        Runnable disarm = schedule(wait, () -> started.complete(false));
+        Runnable disarm = schedule(deadline, () -> watch.stopWaiting("deadline", late(deadline)));
         CompletableFuture<Watch> result = started.thenApply(inTime -> watch);
-        var unused = result.whenComplete((opened, cancelled) -> {
+        var unused = result.whenComplete((opened, failure) -> {
             disarm.run();
-            if (cancelled != null) {
+            if (failure != null) {
                 watch.close();
             }
         });
         return result;
     }
 
-    private Watch open(Watched what, WatchListener listener, Runnable ended, CompletableFuture<Boolean> started) {
+    private static String late(Duration deadline) {
+        return "no server has started the watch within " + deadline.toMillis() + " ms";
+    }
+
+    private WatchSession open(
+            Watched what, WatchListener listener, Duration deadline, CompletableFuture<Boolean> started) {
         Objects.requireNonNull(what, "what is null");
         Objects.requireNonNull(listener, "listener is null");
         if (what.first() >= 0) {
             started.complete(true);
         }
-        WatchSession session = new WatchSession(what, listener, this, ended, started);
+        boolean handlesGaps = NetChanges.hasOwnReset(listener);
+        return start(new WatchSession(what, listener, handlesGaps ? null : deadline, this, () -> {}, started));
+    }
+
+    private WatchSession start(WatchSession session) {
         open.add(session);
         if (closed) {
             session.close();

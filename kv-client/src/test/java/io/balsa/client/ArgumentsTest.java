@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,7 @@ final class ArgumentsTest {
             entry(CallOption[].class, new CallOption[0]),
             entry(HealthCheck.class, HealthCheck.of(() -> true)),
             entry(KeyStore.class, assertDoesNotThrow(() -> KeyStore.getInstance("PKCS12"))),
+            entry(Collection.class, new ArrayList<>()),
             entry(Path.class, Path.of("a.pem")),
             entry(Duration.class, Duration.ofMillis(1)));
 

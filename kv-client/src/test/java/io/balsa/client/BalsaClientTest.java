@@ -111,12 +111,12 @@ final class BalsaClientTest {
     }
 
     @Test
-    void listFetchesPagesAsTheyAreRead() {
+    void scanFetchesPagesAsTheyAreRead() {
         server.script(request -> request.target().contains("cursor=c%2F1")
                 ? Response.json(200, "{\"items\":[" + item("c") + "],\"more\":false}")
                 : Response.json(
                         200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c/1\"}"));
-        List<String> keys = client.list(ListQuery.prefix("x").withPageSize(2).withoutValues())
+        List<String> keys = client.scan(ListQuery.prefix("x").withPageSize(2).withoutValues())
                 .map(found -> found.key().toString())
                 .toList();
         assertThat(keys).containsExactly("a", "b", "c");
@@ -125,10 +125,10 @@ final class BalsaClientTest {
     }
 
     @Test
-    void listStopsFetchingPagesWhenTheStreamIsNotConsumed() {
+    void scanStopsFetchingPagesWhenTheStreamIsNotConsumed() {
         server.script(request ->
                 Response.json(200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c\"}"));
-        assertThat(client.list(ListQuery.all()).limit(2)).hasSize(2);
+        assertThat(client.scan(ListQuery.all()).limit(2)).hasSize(2);
         assertThat(server.requests()).hasSize(1);
     }
 

@@ -118,6 +118,8 @@ final class OverloadsTest {
         Set<String> others = Set.of(
                 "at",
                 "list",
+                "listWithBuffer",
+                "scan",
                 "backup",
                 "typed",
                 "counter",

@@ -122,6 +122,7 @@ final class TlsTest {
             List<Callable<?>> calls = List.of(
                     () -> client.put("k", "v"),
                     () -> client.cached("k"),
+                    () -> client.watch(Watched.key("k"), changes -> {}),
                     () -> client.backup(OutputStream.nullOutputStream()),
                     () -> client.lock("k").acquire(wait),
                     () -> client.semaphore("k", 1).acquire(wait));
@@ -132,7 +133,7 @@ final class TlsTest {
                                 NotAppliedException.class,
                                 failure -> assertThat(failure.code()).isEqualTo("tls_failed"));
             }
-            client.watch(Watched.key("k"), changes -> {});
+            client.watch(Watched.key("k").initial(), changes -> {});
             assertThat(warnings.containing("tls_failed")).isOne();
         }
     }

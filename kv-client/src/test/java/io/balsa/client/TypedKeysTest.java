@@ -76,7 +76,7 @@ final class TypedKeysTest {
         String items = "[{\"key\":\"a\",\"value\":\"x\",\"version\":1,\"createRevision\":5,\"modRevision\":5},"
                 + "{\"key\":\"b\",\"value\":\"2\",\"version\":1,\"createRevision\":6,\"modRevision\":6}]";
         FakeServer server = server(request -> request.method().equals("GET")
-                ? Response.json(200, "{\"items\":" + items + ",\"more\":false}")
+                ? Response.json(200, "{\"items\":" + items + ",\"more\":false,\"revision\":6}")
                 : Response.written(57));
         TypedKeys<Integer> numbers = numbers(server.url());
         List<TypedValue<Integer>> all = numbers.list(ListQuery.all()).toList();

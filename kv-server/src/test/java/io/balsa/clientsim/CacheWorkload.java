@@ -45,9 +45,10 @@ final class CacheWorkload implements Workload {
     @Override
     public void open(BalsaClient client) {
         caches.put(client, client.typed(NUMBERS).cached(prefix, CallOption.deadline(World.TTL)));
-        WatchCopy copy = new WatchCopy();
-        watches.add(copy);
-        client.watch(Watched.prefix(prefix).initial(), copy);
+        for (WatchCopy copy : List.of(new WatchCopy(), new ResettingCopy())) {
+            watches.add(copy);
+            client.watch(Watched.prefix(prefix).initial(), copy);
+        }
     }
 
     @Override
@@ -97,8 +98,19 @@ final class CacheWorkload implements Workload {
                 copy + " instead of " + original);
     }
 
-    private final class WatchCopy implements WatchListener {
+    /** Has no reset method, so it depends on the net changes after a gap. */
+    private class WatchCopy implements WatchListener {
         final Map<Key, KeyValue> entries = new ConcurrentHashMap<>();
+
+        @Override
+        public void changed(Changes changes) {
+            changes.changes()
+                    .forEach(change -> entries.compute(
+                            change.key(), (key, old) -> change.now().orElse(null)));
+        }
+    }
+
+    private final class ResettingCopy extends WatchCopy {
         private long revision;
 
         @Override
@@ -108,9 +120,7 @@ final class CacheWorkload implements Workload {
                     Property.COPIES_AGREE,
                     changes + " after " + revision);
             revision = changes.revision();
-            changes.changes()
-                    .forEach(change -> entries.compute(
-                            change.key(), (key, old) -> change.now().orElse(null)));
+            super.changed(changes);
         }
 
         @Override

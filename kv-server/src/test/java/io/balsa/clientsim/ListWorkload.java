@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Slowly consumes a listing of several pages, whose values name their cluster. */
+/** Slowly consumes a listing or a scan of several pages, whose values name their cluster. */
 record ListWorkload(World world) implements Workload {
     @Override
     public void step(BalsaClient client, Random random) throws InterruptedException {
         List<String> clusters = new ArrayList<>();
-        Iterator<KeyValue> items =
-                client.list(ListQuery.prefix(Clusters.PAGES).withPageSize(3)).iterator();
+        ListQuery query = ListQuery.prefix(Clusters.PAGES).withPageSize(3);
+        Iterator<KeyValue> items = (random.nextBoolean() ? client.list(query) : client.scan(query)).iterator();
         while (items.hasNext()) {
             clusters.add(items.next().valueText());
             world.check(Set.copyOf(clusters).size() == 1, Property.ONE_OPERATION_ONE_CLUSTER, Set.copyOf(clusters));

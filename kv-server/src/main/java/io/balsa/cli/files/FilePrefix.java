@@ -62,7 +62,7 @@ public record FilePrefix(String text) {
         SizeLimit limit = newLimit();
         List<KeyValue> entries = new ArrayList<>();
         ListQuery query = ListQuery.prefix(text).withPageSize(PAGE_SIZE);
-        Iterator<KeyValue> listing = client.list(query, CallOption.consistency(Consistency.LINEARIZABLE))
+        Iterator<KeyValue> listing = client.scan(query, CallOption.consistency(Consistency.LINEARIZABLE))
                 .iterator();
         while (listing.hasNext()) {
             KeyValue next = listing.next();

@@ -3,6 +3,7 @@ package io.balsa.cli.keys;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.RevisionOption;
+import io.balsa.cli.transfer.Listings;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyCount;
 import io.balsa.client.ListQuery;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "count",
         mixinStandardHelpOptions = true,
-        description = "Print the number of keys.",
+        description = "Print the number of keys at one revision.",
         footerHeading = "%nExample:%n",
         footer = {"  balsa count sessions/", "  balsa count sessions/ --revision 57"})
 public final class CountCommand extends ClientCommand {
@@ -35,13 +36,16 @@ public final class CountCommand extends ClientCommand {
     }
 
     /** Counts the keys. If there are more than the servers count in one request, lists them instead. */
-    private long count(BalsaClient client) {
+    private long count(BalsaClient client) throws IOException {
         ListQuery query = ListQuery.prefix(prefix.value()).withoutValues().withPageSize(PAGE_SIZE);
         RevisionView view = revision.view(client);
         KeyCount count = view == null ? client.count(query) : view.count(query);
         if (!count.capped()) {
             return count.keys();
         }
-        return (view == null ? client.list(query) : view.list(query)).count();
+        return view != null
+                ? view.list(query).count()
+                : new Listings(client, "use --revision now, or 'balsa list --scan --keys-only'")
+                        .all(query, listing -> listing.entries().count());
     }
 }

@@ -25,11 +25,11 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true,
         description = {
             "Print changes to keys with a prefix, one per line, until interrupted with Ctrl-C.",
-            "If a server fails, the watch resumes without duplicates and reports any changes"
-                    + " that are no longer available as lost. With --output json, each line is an"
-                    + " object whose 'type' is put, delete, progress or reset. A progress event marks"
-                    + " the end of the --initial keys. A reset event means that changes after"
-                    + " 'revision' were lost; with --initial, all keys are then printed again.",
+            "If a server fails, the watch resumes without duplicates. If the servers no longer have the changes that it"
+                    + " has missed, it prints the net changes, including deletions, or else fails.",
+            "With --output json, each line is an object whose 'type' is put, delete, progress or reset. The last two"
+                    + " need --initial: a progress event marks the end of the existing keys, and a reset event means"
+                    + " that changes after 'revision' were lost, and that all keys are printed again.",
             "In JSON, a change has 'more' unless it is the last one of its transaction. All --initial keys have it.",
             "If a key's lease expired, its delete has 'expired' in JSON, and is marked on a terminal."
         },
@@ -67,24 +67,34 @@ public final class WatchCommand extends ClusterCommand {
         watched = initial ? watched.initial() : watched;
         watched = from == null ? watched : watched.from(from);
         watched = previous ? watched.withPrevious() : watched;
-        Printer printer = new Printer();
+        Printer printer = initial && options.json() ? new ResettingPrinter() : new Printer();
         try (BalsaClient client = options.builder().followReplacement(true).build()) {
             client.watch(watched, printer);
             printer.finished.await();
+        } catch (NotAppliedException notStarted) {
+            throw withRemedy(notStarted, "add --initial to keep trying, and to print the existing keys first");
         }
         NotAppliedException rejection = printer.rejection;
         if (rejection != null) {
-            throw rejection;
+            throw rejection.code().equals("changes_missed")
+                    ? withRemedy(rejection, "start again with --initial; with --output json, that survives every gap")
+                    : rejection;
         }
         return ExitCodes.OK;
     }
 
-    private final class Printer implements WatchListener {
-        private final CountDownLatch finished = new CountDownLatch(1);
+    /** Replaces the advice after the last semicolon of the client's message, which is meant for Java programs. */
+    private static NotAppliedException withRemedy(NotAppliedException failure, String remedy) {
+        return new NotAppliedException(
+                failure.code(), String.valueOf(failure.getMessage()).replaceFirst(";[^;]*$", "") + "; " + remedy);
+    }
+
+    private class Printer implements WatchListener {
+        final CountDownLatch finished = new CountDownLatch(1);
         /** Whether the existing keys are still being printed. */
-        private boolean isListing = initial;
+        boolean isListing = initial;
         /** The rejection that ended the watch, or null if it ended because standard output was closed. */
-        private volatile @Nullable NotAppliedException rejection;
+        volatile @Nullable NotAppliedException rejection;
 
         @Override
         public void changed(Changes changes) {
@@ -122,23 +132,6 @@ public final class WatchCommand extends ClusterCommand {
         }
 
         @Override
-        public void reset(long revision) {
-            isListing = initial;
-            if (options.json()) {
-                Json.line(out(), json -> {
-                    json.writeStringField("type", "reset");
-                    json.writeNumberField("revision", revision);
-                });
-            } else {
-                err().println((revision == 0
-                                ? "balsa: earlier changes may have been missed"
-                                : "balsa: changes after revision " + revision + " were lost")
-                        + (initial ? "; printing all keys again" : ""));
-            }
-            endIfReaderIsGone();
-        }
-
-        @Override
         public void progress(long revision) {
             if (isListing && options.json()) {
                 Json.line(out(), json -> {
@@ -161,10 +154,23 @@ public final class WatchCommand extends ClusterCommand {
             finished.countDown();
         }
 
-        private void endIfReaderIsGone() {
+        void endIfReaderIsGone() {
             if (out().checkError()) {
                 finished.countDown();
             }
+        }
+    }
+
+    /** Reports a gap to a program that keeps a copy of the keys, which then works for any number of them. */
+    private final class ResettingPrinter extends Printer {
+        @Override
+        public void reset(long revision) {
+            isListing = true;
+            Json.line(out(), json -> {
+                json.writeStringField("type", "reset");
+                json.writeNumberField("revision", revision);
+            });
+            endIfReaderIsGone();
         }
     }
 

@@ -62,7 +62,7 @@ public final class PrefixGuard {
     Key changedKey(BalsaClient client) {
         Map<Key, Long> missing = new HashMap<>(revisions);
         ListQuery query = ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE);
-        Iterator<KeyValue> listing = client.list(query, CallOption.consistency(Consistency.LINEARIZABLE))
+        Iterator<KeyValue> listing = client.scan(query, CallOption.consistency(Consistency.LINEARIZABLE))
                 .iterator();
         while (listing.hasNext()) {
             KeyValue entry = listing.next();

@@ -26,8 +26,8 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true,
         description = {
             "Export keys as JSON Lines, from a cluster or a backup file.",
-            "The export is a snapshot of one revision if history is on or the source is a backup. Otherwise, each"
-                    + " page of up to 1,000 keys is read at a different moment."
+            "The export is a snapshot of one revision. With history off, a large one is first read into a temporary"
+                    + " file in TMPDIR."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -80,10 +80,7 @@ public final class ExportCommand extends ClientCommand {
             json.writeStringField("file", name);
             json.writeNumberField("keys", summary.keys());
             json.writeNumberField("leased", summary.leased());
-            Long exported = summary.revision();
-            if (exported != null) {
-                json.writeNumberField("revision", exported);
-            }
+            json.writeNumberField("revision", summary.revision());
         });
         return ExitCodes.OK;
     }
@@ -116,9 +113,6 @@ public final class ExportCommand extends ClientCommand {
 
     private static String describe(ExportWriter.Summary summary) {
         String leased = summary.leased() == 0 ? "" : " (" + Progress.number(summary.leased()) + " with a lease)";
-        String moment = summary.revision() == null
-                ? "; history is off, so this is not a snapshot of one revision if keys changed meanwhile"
-                : " at revision " + summary.revision();
-        return "exported " + Progress.keys(summary.keys()) + leased + moment;
+        return "exported " + Progress.keys(summary.keys()) + leased + " at revision " + summary.revision();
     }
 }

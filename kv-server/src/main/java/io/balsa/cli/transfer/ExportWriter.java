@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the export format: a header, one line per key, and an end record that proves the file complete. It contains no
@@ -58,17 +57,12 @@ final class ExportWriter {
         progress.update("keys exported", ++keys);
     }
 
-    /**
-     * Writes the end record. {@code revision} is the one that all keys were read at, or null if they were read at
-     * different ones.
-     */
-    Summary finish(@Nullable Long revision) throws IOException {
+    /** Writes the end record, with the revision at which all keys were read. */
+    Summary finish(long revision) throws IOException {
         json.writeStartObject();
         json.writeStringField("balsa", END);
         json.writeNumberField("keys", keys);
-        if (revision != null) {
-            json.writeNumberField("revision", revision);
-        }
+        json.writeNumberField("revision", revision);
         endLine();
         json.flush();
         return new Summary(keys, leased, revision);
@@ -79,5 +73,5 @@ final class ExportWriter {
         json.writeRaw('\n');
     }
 
-    record Summary(long keys, long leased, @Nullable Long revision) {}
+    record Summary(long keys, long leased, long revision) {}
 }

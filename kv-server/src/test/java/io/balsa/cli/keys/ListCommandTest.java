@@ -17,7 +17,9 @@ final class ListCommandTest {
     @Test
     void listPrintsATableOrKeysOrJson() {
         terminal.respond(
-                200, "{\"items\":[{" + GREETING + ",\"value\":\"two\\nlines\",\"encoding\":\"utf8\"}],\"more\":false}");
+                200,
+                "{\"items\":[{" + GREETING
+                        + ",\"value\":\"two\\nlines\",\"encoding\":\"utf8\"}],\"more\":false,\"revision\":57}");
         assertThat(terminal.run("list", "--prefix", "g")).isZero();
         assertThat(terminal.out())
                 .isEqualTo("KEY       REVISION  VERSION  VALUE\ngreeting  57        3        two\\nlines\n");
@@ -27,22 +29,24 @@ final class ListCommandTest {
         terminal.clear();
         assertThat(terminal.run("list", "--keys-only", "--output", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("{" + GREETING + "}\n");
-        assertThat(terminal.requests().get(0)).isEqualTo("GET /v1/kv?prefix=g&limit=500 ");
+        assertThat(terminal.requests().get(0)).isEqualTo("GET /v1/kv?prefix=g&limit=1000 ");
         assertThat(terminal.requests().get(1)).isEqualTo("GET /v1/kv?limit=7&keys ");
     }
 
     @Test
     void prefixMayBeAParameter() {
-        terminal.respond(200, "{\"items\":[],\"more\":false}");
+        terminal.respond(200, "{\"items\":[],\"more\":false,\"revision\":57}");
         assertThat(terminal.run("list", "app")).isZero();
         assertThat(terminal.run("list", "app", "--prefix", "other")).isEqualTo(2);
-        assertThat(terminal.requests()).containsExactly("GET /v1/kv?prefix=app&limit=500 ");
+        assertThat(terminal.requests()).containsExactly("GET /v1/kv?prefix=app&limit=1000 ");
     }
 
     @Test
     void binaryValueIsShownInHexadecimal() {
         terminal.respond(
-                200, "{\"items\":[{" + GREETING + ",\"value\":\"/wA=\",\"encoding\":\"base64\"}],\"more\":false}");
+                200,
+                "{\"items\":[{" + GREETING
+                        + ",\"value\":\"/wA=\",\"encoding\":\"base64\"}],\"more\":false,\"revision\":57}");
         assertThat(terminal.run("list")).isZero();
         assertThat(terminal.out()).endsWith("  (binary, 2 bytes: ff00)\n");
     }
@@ -50,16 +54,16 @@ final class ListCommandTest {
     @Test
     void jsonIncludesTheLeaseOfAKey() {
         String leased = "{" + GREETING + ",\"lease\":41}";
-        terminal.respond(200, "{\"items\":[" + leased + "],\"more\":false}");
+        terminal.respond(200, "{\"items\":[" + leased + "],\"more\":false,\"revision\":57}");
         assertThat(terminal.run("list", "--keys-only", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo(leased + "\n");
     }
 
     @Test
-    void listFetchesPagesUntilItsLimitAndPrintsTheTableHeaderOnce() {
+    void scanFetchesPagesUntilItsLimitAndPrintsTheTableHeaderOnce() {
         terminal.respondOnce(page("c1", "a", "b"));
         terminal.respondOnce(page("c2", "c", "d"));
-        assertThat(terminal.run("list", "--reverse", "--limit", "3")).isZero();
+        assertThat(terminal.run("list", "--scan", "--reverse", "--limit", "3")).isZero();
         assertThat(terminal.out()).hasLineCount(4).startsWith("KEY ").contains("\na ", "\nb ", "\nc ");
         assertThat(terminal.requests())
                 .hasSize(2)
@@ -75,7 +79,7 @@ final class ListCommandTest {
                 "{\"items\":[{\"key\":\"long-key\",\"version\":1,\"createRevision\":1,\"modRevision\":1,\"value\":\""
                         + "x".repeat(81) + "\",\"encoding\":\"utf8\"},{\"key\":\"k\",\"version\":1,"
                         + "\"createRevision\":1,\"modRevision\":1,\"value\":\"y\",\"encoding\":\"utf8\"}],"
-                        + "\"more\":false}");
+                        + "\"more\":false,\"revision\":57}");
         assertThat(terminal.run("list")).isZero();
         assertThat(terminal.out().lines())
                 .containsExactly(
@@ -99,6 +103,7 @@ final class ListCommandTest {
             items.add("{\"key\":\"" + key + "\",\"version\":1,\"createRevision\":1,\"modRevision\":1,"
                     + "\"value\":\"v\",\"encoding\":\"utf8\"}");
         }
-        return "{\"items\":[" + String.join(",", items) + "],\"more\":true,\"cursor\":\"" + cursor + "\"}";
+        return "{\"items\":[" + String.join(",", items) + "],\"more\":true,\"cursor\":\"" + cursor
+                + "\",\"revision\":57}";
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.cli.Balsa;
+import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.StandardOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,6 +35,9 @@ final class WatchCommandTest {
             {"type":"put","revision":58,"key":"app/\\r\\nb","value":"/w==","encoding":"base64","version":2,"createRevision":50,"modRevision":58}
             {"type":"delete","revision":59,"key":"app/a"}
             """;
+
+    private static final String STARTED = "{\"type\":\"progress\",\"revision\":57}\n";
+    private static final String COMPACTED = "{\"type\":\"compacted\",\"oldest\":50}\n";
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<String> seen = new CopyOnWriteArrayList<>();
@@ -90,13 +94,15 @@ final class WatchCommandTest {
                 {"type":"delete","revision":58,"key":"db/port"}
                 {"type":"delete","revision":59,"key":"db/user"}
                 """;
-        assertThat(linesOf(3, "-o", "json")).isEqualTo(events.lines().toList());
+        List<String> changes = events.lines().toList();
+        events = STARTED + events;
+        assertThat(linesOf(3, "-o", "json")).isEqualTo(changes);
     }
 
     @Test
     void expiryIsMarkedExceptInPipedText() {
         String event = "{\"type\":\"delete\",\"revision\":59,\"key\":\"a\",\"expired\":true}";
-        events = event + "\n";
+        events = STARTED + event + "\n";
         assertThat(linesOf(1, "-o", "json")).containsExactly(event);
         assertThat(linesOf(1)).containsExactly("59  delete  a");
         isTerminal = true;
@@ -115,24 +121,48 @@ final class WatchCommandTest {
     }
 
     @Test
-    void compactedChangesAreReportedAsLost() {
-        events = "{\"type\":\"compacted\",\"oldest\":50}\n"
-                + EVENTS.lines().skip(1).reduce("", (a, b) -> a + b + "\n");
-        assertThat(linesOf(3, "--from", "12", "-o", "json"))
-                .startsWith(
-                        "{\"type\":\"reset\",\"revision\":11}",
-                        "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\","
-                                + "\"value\":\"/w==\",\"encoding\":\"base64\",\"version\":2,\"createRevision\":50,\"modRevision\":58}");
-        assertThat(linesOf(2, "--from", "12")).first().asString().startsWith("58  put");
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("balsa: changes after revision 11 were lost\n");
-        assertThat(seen).containsOnly("/v1/watch?prefix=&from=12");
+    void gapIsBridgedWithTheNetChanges() {
+        events = EVENTS.lines().findFirst().orElseThrow() + "\n" + STARTED + COMPACTED + STARTED.replace("57", "70");
+        assertThat(linesOf(1, "app/")).containsExactly("70  delete  app/a");
+        assertThat(linesOf(1, "app/", "-o", "json"))
+                .containsExactly("{\"type\":\"delete\",\"revision\":70,\"key\":\"app/a\"}");
+    }
+
+    @Test
+    void programThatKeepsACopyGetsAReset() {
+        events = STARTED + COMPACTED + EVENTS;
+        assertThat(linesOf(3, "--initial", "-o", "json"))
+                .startsWith(STARTED.strip(), "{\"type\":\"reset\",\"revision\":57}");
+    }
+
+    @Test
+    void compactedStartEndsTheCommand() {
+        events = COMPACTED + STARTED;
+        assertThat(run(OutputStream.nullOutputStream(), server.getAddress().getPort(), "--from", "12")
+                        .join())
+                .isEqualTo(ExitCodes.NOT_APPLIED);
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("has missed changes", "--initial")
+                .doesNotContain("listener");
+    }
+
+    @Test
+    void watchThatCannotStartFails() {
+        int port = server.getAddress().getPort();
+        server.stop(0);
+        assertThat(run(OutputStream.nullOutputStream(), port, "app/", "--timeout", "200ms")
+                        .join())
+                .isNotZero();
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("no server has started the watch", "--initial")
+                .doesNotContain("listener");
     }
 
     @Test
     void unreachableServerIsReportedAndTheWatchKeepsRetrying() {
         int port = server.getAddress().getPort();
         server.stop(0);
-        CompletableFuture<Integer> exit = run(OutputStream.nullOutputStream(), port, "app/");
+        CompletableFuture<Integer> exit = run(OutputStream.nullOutputStream(), port, "app/", "--initial");
         await().until(() -> err.size() > 0);
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .startsWith("balsa: the watch is disconnected, retrying: http://127.0.0.1:" + port)

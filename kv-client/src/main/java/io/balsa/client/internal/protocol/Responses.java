@@ -56,9 +56,13 @@ public final class Responses {
     /** Returns the value of a required field, or throws IOException if it is null. */
     public static <T> T need(String name, @Nullable T value) throws IOException {
         if (value == null) {
-            throw new IOException("the response is missing the field \"" + name + "\"");
+            throw missing(name);
         }
         return value;
+    }
+
+    private static IOException missing(String name) {
+        return new IOException("the response is missing the field \"" + name + "\"");
     }
 
     static IOException unexpected(String type, @Nullable JsonToken found) {
@@ -180,7 +184,12 @@ public final class Responses {
     }
 
     static final class KeyValueReader implements FieldReader {
-        private final NumberFields numbers = new NumberFields();
+        private static final long ABSENT = Long.MIN_VALUE;
+
+        private long version = ABSENT;
+        private long createRevision = ABSENT;
+        private long modRevision = ABSENT;
+        private long lease;
         private @Nullable String key;
         private String keyEncoding = "utf8";
         private String value = "";
@@ -193,8 +202,19 @@ public final class Responses {
                 case "keyEncoding" -> keyEncoding = json.getText();
                 case "value" -> value = json.getText();
                 case "encoding" -> encoding = json.getText();
-                default -> numbers.read(name, json);
+                case "version" -> version = json.getLongValue();
+                case "createRevision" -> createRevision = json.getLongValue();
+                case "modRevision" -> modRevision = json.getLongValue();
+                case "lease" -> lease = json.getLongValue();
+                default -> json.skipChildren();
             }
+        }
+
+        private static long required(String name, long number) throws IOException {
+            if (number == ABSENT) {
+                throw missing(name);
+            }
+            return number;
         }
 
         Key toKey() throws IOException {
@@ -205,10 +225,10 @@ public final class Responses {
             return new KeyValue(
                     toKey(),
                     ByteBuffer.wrap(bytes(value, encoding)).asReadOnlyBuffer(),
-                    numbers.need("version"),
-                    numbers.need("createRevision"),
-                    numbers.need("modRevision"),
-                    numbers.orElse("lease", 0));
+                    required("version", version),
+                    required("createRevision", createRevision),
+                    required("modRevision", modRevision),
+                    lease);
         }
     }
 

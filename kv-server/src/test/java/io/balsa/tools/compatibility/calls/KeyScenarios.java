@@ -13,6 +13,7 @@ import io.balsa.client.TypedCache;
 import io.balsa.client.TypedListener;
 import io.balsa.client.TypedValue;
 import io.balsa.client.WatchListener;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The calls on keys. A write returns its version where it can, which shows whether it was applied twice. */
@@ -216,6 +217,14 @@ final class KeyScenarios {
                                 .size()),
                 call("list", 1, f -> f.client.list(f.listing()).count()),
                 call(
+                        "list-with-buffer",
+                        1,
+                        f -> f.client
+                                .listWithBuffer(f.listing(), new ArrayList<>())
+                                .entries()
+                                .count()),
+                call("scan", 1, f -> f.client.scan(f.listing()).count()),
+                call(
                         "count",
                         1,
                         f -> f.either(() -> f.client.count(f.listing()), () -> f.client.countAsync(f.listing()))
@@ -261,6 +270,7 @@ final class KeyScenarios {
                                     () -> f.typed().compareAndSetAsync(old, "2", f.write()))
                             .version();
                 }),
+                call("typed-scan", 1, f -> f.typed().scan(f.listing()).count()),
                 call("typed-list", 1, f -> f.typed().list(f.listing()).count()));
     }
 
