@@ -13,7 +13,7 @@
 (def ^:private credit 100)
 (def ^:private attempts-max 8)
 
-(defn- transfer!
+(defn transfer!
   "Transfers money if the source account stays within its overdraft limit. The transaction succeeds only if the source
   account has not changed since the account was read. After a conflict, tries again, up to attempts-max attempts in total.
   Returns :ok, :not-enough-money, or :others-were-faster if every attempt had a conflict."
@@ -28,25 +28,31 @@
         (< 1 attempts) (recur (dec attempts))
         :else :others-were-faster))))
 
+(defn completed
+  "Completes an operation with an outcome such as that of transfer!."
+  [op outcome]
+  (if (= :ok outcome)
+    (assoc op :type :ok)
+    (assoc op :type :fail :error outcome)))
+
+(defn seen
+  "Completes a read with the balances of these items."
+  [op {:keys [revision items]}]
+  (assoc op :type :ok
+         :revision revision
+         :value (into (sorted-map) (map (juxt :key (comp parse-long :value))) items)))
+
 (defrecord BankClient [server]
   client/Client
   (open! [client test node]
     (assoc client :server (client/server test node)))
 
   (invoke! [_ _test {:keys [f value] :as op}]
-    (let [seen (fn [revision items]
-                 (assoc op :type :ok
-                        :revision revision
-                        :value (into (sorted-map) (map (juxt :key (comp parse-long :value))) items)))]
-      (case f
-        :transfer (let [outcome (transfer! server value)]
-                    (if (= :ok outcome)
-                      (assoc op :type :ok)
-                      (assoc op :type :fail :error outcome)))
-        :read (let [{:keys [revision results]} (kv/txn! server {:then (for [account accounts] {:get {:key account}})})]
-                (seen revision (remove nil? results)))
-        :read-page (let [{:keys [revision items]} (kv/page server "bank/" 1000)]
-                     (seen revision items))))))
+    (case f
+      :transfer (completed op (transfer! server value))
+      :read (let [{:keys [revision results]} (kv/txn! server {:then (for [account accounts] {:get {:key account}})})]
+              (seen op {:revision revision, :items (remove nil? results)}))
+      :read-page (seen op (kv/page server "bank/" 1000)))))
 
 (defn- whole?
   "Returns whether the balances sum to zero and all are within the overdraft limit."

@@ -85,9 +85,13 @@
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
+(def ^:private paging-control
+  "The control for complete listings. It needs no patch, because a scan reads the same pages without the guarantee."
+  ["a listing joins pages of different revisions" "listing" [] {:unpatched? true, :scan? true, :anomalies [:wrong-reads]}])
+
 (def controls
   "All controls, each as [bug workload nemesis options]."
-  (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control])))
+  (vec (concat server-controls client-bugs/controls etcd/controls [nginx-control paging-control])))
 
 (defn- planted
   "Returns a map from the name of each planted bug to its patches. Each patch is [file snippet replacement]."

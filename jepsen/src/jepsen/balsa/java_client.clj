@@ -11,7 +11,8 @@
   (:import (io.balsa.client BalsaClient CallOption KeyValue ListQuery PreconditionFailedException Txn TxnCondition
                             TxnOperation TxnResult)
            (java.lang AutoCloseable)
-           (java.time Duration)))
+           (java.time Duration)
+           (java.util ArrayList)))
 
 (def ^:private default-deadline-ms 5000)
 (def ^:private threads-per-client 5)
@@ -64,6 +65,15 @@
   (let [page (.listPage balsa (-> (ListQuery/prefix prefix) (.withPageSize (int limit)) (.from after)) (deadline))]
     {:items (mapv item (.items page)), :cursor (.cursor page)}))
 
+(defn- list-all!
+  "Performs a :listing call, and returns its result."
+  [^BalsaClient balsa {:keys [^String prefix limit scan?]}]
+  (let [query (.withPageSize (ListQuery/prefix prefix) (int limit))]
+    (if scan?
+      {:items (mapv item (.toList (.scan balsa query (deadline))))}
+      (let [listing (.listWithBuffer balsa query (ArrayList.) (deadline))]
+        {:items (mapv item (.toList (.entries listing))), :revision (.revision listing)}))))
+
 (defn- operations
   "Converts a transaction's :then or :else branch from the HTTP API's format to an array of TxnOperations."
   ^"[Lio.balsa.client.TxnOperation;" [branch]
@@ -91,7 +101,7 @@
 (defn call!
   "Performs a jepsen.balsa.kv call with the Java client."
   [balsa call]
-  (let [make! (case (:f call) :get read!, :put write!, :append append!, :page list!, :txn commit!)]
+  (let [make! (case (:f call) :get read!, :put write!, :append append!, :page list!, :listing list-all!, :txn commit!)]
     (base/outcome #(assoc (make! balsa call) :type :ok))))
 
 (defn- connect

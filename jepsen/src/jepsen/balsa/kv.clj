@@ -233,6 +233,12 @@
                            (when cursor (str "&cursor=" cursor)))
                       {}))))
 
+(defn listing
+  "Reads all keys under :prefix at one revision, in pages of :limit keys. With :scan?, the pages can have different
+  revisions, and the result has none. Only the Java client makes this call."
+  [java-client query]
+  (call! java-client (assoc query :f :listing) nil))
+
 (defn scan
   "Reads all keys under the prefix, page by page. Returns a map from key to value."
   [server prefix]

@@ -14,6 +14,7 @@
             [jepsen.balsa.idempotency :as idempotency]
             [jepsen.balsa.java-client :as java-client]
             [jepsen.balsa.lease :as lease]
+            [jepsen.balsa.listing :as listing]
             [jepsen.balsa.lock :as lock]
             [jepsen.balsa.long-fork :as long-fork]
             [jepsen.balsa.member :as member]
@@ -48,6 +49,7 @@
     "idempotency" idempotency/workload
     "lease" expiry/workload
     "lease-read" lease/workload
+    "listing" listing/workload
     "lock" lock/workload
     "long-fork" long-fork/workload
     "member" member/workload
@@ -65,9 +67,9 @@
   ["append" "bank" "long-fork" "member" "queue" "register" "set" "txn"])
 
 (defn java?
-  "Returns whether these options select --client java or the client-register workload."
+  "Returns whether these options select --client java, or a key workload that always uses that client."
   [{:keys [client-kind workload]}]
-  (or (= "java" client-kind) (= "client-register" workload)))
+  (or (= "java" client-kind) (contains? #{"client-register" "listing"} workload)))
 
 (defn- unfit
   "Returns why a fault is incompatible with these options, or nil."
@@ -110,6 +112,7 @@
    ["lease-read" [:pause :transfer]]
    ["member" [:kill]]
    ["txn" [:kill :partition]]
+   ["listing" [:kill :partition]]
    ["watch" [:kill :partition]]
    ["history" [:kill-all :partition]]
    ["lock" [:pause :partition]]
@@ -127,6 +130,7 @@
          ["batch" [:pause]]
          ["stale" [:partition]]
          ["bank" [:pause :transfer]]
+         ["listing" [:kill-all :snapshot :lost-responses]]
          ["long-fork" [:partition]]
          ["queue" [:kill]]
          ["election" [:kill :transfer]]
