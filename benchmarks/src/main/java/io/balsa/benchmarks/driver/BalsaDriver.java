@@ -50,7 +50,7 @@ final class BalsaDriver implements Driver, Reader {
             case GET -> Outcomes.report(client.getAsync(key(key)), completion);
             case LEASE_GET -> Outcomes.report(client.getAsync(key(key), LEASE), completion);
             case STALE_GET -> Outcomes.report(client.getAsync(key(key), STALE), completion);
-            case UPDATE, LIST -> completion.failed("not supported");
+            case UPDATE, LIST, LISTING -> completion.failed("not supported");
             case RANGE ->
                 Outcomes.report(
                         client.listPageAsync(
@@ -63,12 +63,16 @@ final class BalsaDriver implements Driver, Reader {
 
     @Override
     public void call(int clientNumber, Kind kind, long key, Completion completion) {
-        if (kind != Kind.PUT) {
+        if (kind != Kind.PUT && kind != Kind.LISTING) {
             start(clientNumber, kind, key, completion);
             return;
         }
         try {
-            client.put(key(key), values.next());
+            if (kind == Kind.PUT) {
+                client.put(key(key), values.next());
+            } else {
+                var unused = client.list(ListQuery.prefix(Keys.PREFIX)).toList();
+            }
             completion.done();
         } catch (BalsaException failure) {
             completion.failed(Outcomes.reason(failure));

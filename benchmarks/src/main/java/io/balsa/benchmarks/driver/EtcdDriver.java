@@ -29,6 +29,7 @@ final class EtcdDriver implements Driver, Reader {
             .withRange(sequence(Keys.END))
             .withLimit(Keys.PAGE)
             .build();
+    private static final GetOption ALL = GetOption.builder().isPrefix(true).build();
     private static final ByteSequence HOT = sequence(Keys.HOT);
 
     private final Client client;
@@ -45,6 +46,7 @@ final class EtcdDriver implements Driver, Reader {
         this.client = Client.builder()
                 .endpoints(endpoints.toArray(String[]::new))
                 .loadBalancerPolicy("round_robin")
+                .maxInboundMessageSize(Integer.MAX_VALUE) // A listing is one message.
                 .build();
         this.kv = client.getKVClient();
         this.values = values;
@@ -63,6 +65,7 @@ final class EtcdDriver implements Driver, Reader {
             case LEASE_GET, UPDATE, LIST -> completion.failed("not supported");
             case STALE_GET -> Outcomes.report(kv.get(key(key), STALE), completion);
             case RANGE -> Outcomes.report(kv.get(key(key), PAGE), completion);
+            case LISTING -> Outcomes.report(kv.get(sequence(Keys.PREFIX), ALL), completion);
             case CAS -> compareAndSet(completion);
             case TXN -> transact(key(key), key(Keys.neighbour(key)), completion);
         }

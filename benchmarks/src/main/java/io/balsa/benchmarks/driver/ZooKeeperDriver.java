@@ -57,7 +57,7 @@ final class ZooKeeperDriver implements Driver, Reader {
 
     @Override
     public boolean supports(Kind kind) {
-        return kind != Kind.RANGE && kind != Kind.LEASE_GET && !kind.isKubernetes();
+        return kind != Kind.RANGE && kind != Kind.LISTING && kind != Kind.LEASE_GET && !kind.isKubernetes();
     }
 
     @Override
@@ -73,7 +73,7 @@ final class ZooKeeperDriver implements Driver, Reader {
             case STALE_GET -> get(session, path(key), completion);
             case CAS -> compareAndSet(session, completion);
             case TXN -> transact(session, path(key), path(Keys.neighbour(key)), completion);
-            case RANGE, LEASE_GET, UPDATE, LIST -> completion.failed("not supported");
+            case RANGE, LISTING, LEASE_GET, UPDATE, LIST -> completion.failed("not supported");
         }
     }
 

@@ -35,7 +35,7 @@ final class JavaInstance extends Instance {
 
     private void run() {
         client.watch(
-                Watched.prefix(CONFIG),
+                Watched.prefix(CONFIG).initial(),
                 changes -> changes.changes().forEach(one -> one.now().ifPresent(now -> onWatchData(now.valueText()))));
         watches = true;
         client.elect(election, "instance-" + number, this::lead);

@@ -16,6 +16,8 @@ public enum Kind {
     TXN,
     /** Reads {@link Keys#PAGE} keys with their values, in order, starting at a given key. */
     RANGE,
+    /** Reads all keys with their values linearizably, at one revision. It needs {@link Driver#call}. */
+    LISTING,
     /** Replaces a Kubernetes object if it is unchanged since this process last saw it. A watch receives the change. */
     UPDATE,
     /** Reads all Kubernetes objects, in pages of one revision. */

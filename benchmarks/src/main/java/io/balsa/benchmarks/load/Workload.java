@@ -30,6 +30,7 @@ public record Workload(String name, List<Kind> kinds, int valueBytes, boolean us
             new Workload("cas", List.of(Kind.CAS), 0),
             new Workload("txn", List.of(Kind.TXN), 0),
             new Workload("range", List.of(Kind.RANGE), 0),
+            new Workload("listing", List.of(Kind.LISTING), 0, true),
             new Workload("put-1k", List.of(Kind.PUT), KIB),
             new Workload("put-4k", List.of(Kind.PUT), 4 * KIB),
             new Workload("put-16k", List.of(Kind.PUT), 16 * KIB),
@@ -78,7 +79,8 @@ public record Workload(String name, List<Kind> kinds, int valueBytes, boolean us
 
     /** Returns the client count {@code given}, reduced if this workload only lists. */
     public int clientsOf(int given) {
-        return kinds.equals(List.of(Kind.LIST)) ? Math.min(given, LISTING_CLIENTS_MAX) : given;
+        boolean onlyLists = kinds.equals(List.of(Kind.LIST)) || kinds.equals(List.of(Kind.LISTING));
+        return onlyLists ? Math.min(given, LISTING_CLIENTS_MAX) : given;
     }
 
     /** Returns whether clients should be spread over all servers instead of connecting to the leader. */
