@@ -121,6 +121,10 @@ final class Leader extends RaftRole {
         return transfer.isInProgress() ? new Proposal.Transferring() : changes.propose(change, expectedRevision);
     }
 
+    Proposal resumeChange(Proposal.Unconfirmed request) {
+        return transfer.isInProgress() ? new Proposal.Transferring() : changes.resume(request);
+    }
+
     /** Handles a response from a member whose data directory ID differs from the one in the membership. */
     void onUnknownDisk(Envelope response) {
         if (changes.isDiskReplaced(response)) {

@@ -10,8 +10,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes affect one server at a time, so that the majorities before and after a change overlap. A leader must also
  * commit an entry of its own term before its first change. Otherwise two leaders could each append a change that the
  * other has not seen, and their majorities might not overlap (Ongaro's 2015 correction to thesis §4.1).
+ *
+ * <p>A change takes effect when it is appended, so one that leaves no live majority cannot be undone. A voter that has
+ * just died still looks alive. A removal or promotion therefore waits until a majority of the resulting voters has
+ * acknowledged a heartbeat round that started after the request.
  */
 final class MembershipChanges {
+    /** Stands for the heartbeat round of a change that has not requested one yet. No voter has acknowledged it. */
+    private static final long NO_ROUND = Long.MAX_VALUE;
+
     private final Raft raft;
     private final Leader leader;
     private final long firstIndex;
@@ -28,6 +35,9 @@ final class MembershipChanges {
 
     private final TreeMap<NodeId, OtherDisk> otherDisks = new TreeMap<>();
 
+    /** The automatic promotion that waits for its heartbeat round, if any. */
+    private Proposal.@Nullable Unconfirmed promotion;
+
     /**
      * @param firstIndex the index of the first entry of the leader's term
      */
@@ -38,6 +48,12 @@ final class MembershipChanges {
     }
 
     Proposal propose(MembershipChange change, long expectedRevision) {
+        return resume(new Proposal.Unconfirmed(change, expectedRevision, raft.currentTerm(), NO_ROUND));
+    }
+
+    Proposal resume(Proposal.Unconfirmed request) {
+        MembershipChange change = request.change();
+        long expectedRevision = request.expectedRevision();
         Membership current = raft.membership();
         if (expectedRevision != MembershipChange.ANY_REVISION && expectedRevision != current.revision()) {
             return rejected(
@@ -52,10 +68,10 @@ final class MembershipChanges {
             return add(current, add.learner());
         }
         if (change instanceof MembershipChange.Remove remove) {
-            return remove(current, remove.server());
+            return remove(current, remove.server(), request);
         }
         if (change instanceof MembershipChange.Promote promote) {
-            return promote(current, promote.server());
+            return promote(current, promote.server(), request);
         }
         if (change instanceof MembershipChange.ChangeAddress move) {
             return changeAddress(current, move);
@@ -92,16 +108,16 @@ final class MembershipChanges {
         return append(current.with(learner));
     }
 
-    private Proposal remove(Membership current, NodeId server) {
+    private Proposal remove(Membership current, NodeId server, Proposal.Unconfirmed request) {
         if (!current.contains(server)) {
             return rejected(Proposal.Reason.NO_SUCH_MEMBER, server + " is not a member");
         }
         Membership next = current.without(server);
         Proposal.Rejected rejectIfQuorumLost = rejectIfQuorumLost(next, "without " + server);
-        return rejectIfQuorumLost != null ? rejectIfQuorumLost : append(next);
+        return rejectIfQuorumLost != null ? rejectIfQuorumLost : appendIfConfirmed(next, request);
     }
 
-    private Proposal promote(Membership current, NodeId server) {
+    private Proposal promote(Membership current, NodeId server, Proposal.Unconfirmed request) {
         Member member = current.member(server);
         if (member == null) {
             return rejected(Proposal.Reason.NO_SUCH_MEMBER, server + " is not a member");
@@ -121,7 +137,7 @@ final class MembershipChanges {
         }
         Membership next = current.with(member.withRole(Member.Role.VOTER));
         Proposal.Rejected rejectIfQuorumLost = rejectIfQuorumLost(next, "with " + server);
-        return rejectIfQuorumLost != null ? rejectIfQuorumLost : append(next);
+        return rejectIfQuorumLost != null ? rejectIfQuorumLost : appendIfConfirmed(next, request);
     }
 
     private Proposal changeAddress(Membership current, MembershipChange.ChangeAddress move) {
@@ -152,6 +168,20 @@ final class MembershipChanges {
                         changeDescription + " the cluster would have "
                                 + next.voters().size() + " voters, of which " + aliveVoters + " are alive and "
                                 + next.majority() + " are needed");
+    }
+
+    /** Appends {@code next} if a majority of its voters has acknowledged the request's round. */
+    private Proposal appendIfConfirmed(Membership next, Proposal.Unconfirmed request) {
+        long responded = next.voters().stream()
+                .filter(voter -> voter.equals(raft.self()) || leader.progressOf(voter).ackedRound >= request.round())
+                .count();
+        if (responded >= next.majority()) {
+            return append(next);
+        }
+        return request.round() != NO_ROUND
+                ? request
+                : new Proposal.Unconfirmed(
+                        request.change(), request.expectedRevision(), request.term(), leader.nextRound());
     }
 
     private Proposal.Rejected rejected(Proposal.Reason reason, String detail) {
@@ -188,6 +218,8 @@ final class MembershipChanges {
 
     /** Makes automatic changes: demotes a member whose disk was wiped, or promotes a joining learner that caught up. */
     void tick() {
+        Proposal.Unconfirmed waiting = promotion;
+        promotion = null;
         Membership current = raft.membership();
         if (rejectIfNotReady() != null || leader.transfer().isInProgress()) {
             return;
@@ -209,14 +241,25 @@ final class MembershipChanges {
                 return;
             }
         }
+        if (waiting != null && trackPromotion(resume(waiting))) {
+            return;
+        }
         int stableTicks = 2 * raft.config().electionTicksMin();
         for (Member member : current.members()) {
             if (member.role() == Member.Role.JOINING
                     && !member.id().equals(raft.self())
                     && leader.progressOf(member.id()).caughtUpTicks >= stableTicks
-                    && promote(current, member.id()) instanceof Proposal.Accepted) {
+                    && trackPromotion(propose(new MembershipChange.Promote(member.id()), current.revision()))) {
                 return;
             }
         }
+    }
+
+    /** Keeps an unconfirmed automatic promotion for the next tick. Returns false if the promotion was rejected. */
+    private boolean trackPromotion(Proposal proposal) {
+        if (proposal instanceof Proposal.Unconfirmed unconfirmed) {
+            promotion = unconfirmed;
+        }
+        return !(proposal instanceof Proposal.Rejected);
     }
 }

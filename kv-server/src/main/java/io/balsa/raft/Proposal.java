@@ -19,6 +19,14 @@ public sealed interface Proposal {
     record UnsupportedByMember(NodeId member) implements Proposal {}
 
     /**
+     * A removal or promotion that waits until a majority of the resulting voters has acknowledged a heartbeat round. It
+     * is not in the log, and the leader does not remember it. Pass it to {@link Raft#resumeChange}, or drop it.
+     *
+     * @param round a round of {@code term} that starts after the request
+     */
+    record Unconfirmed(MembershipChange change, long expectedRevision, long term, long round) implements Proposal {}
+
+    /**
      * A membership change that is invalid or not allowed at the moment.
      *
      * @param detail a human-readable explanation

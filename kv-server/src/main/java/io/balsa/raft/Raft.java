@@ -151,7 +151,7 @@ public final class Raft {
     /**
      * Proposes a membership change if this server is the leader. An accepted change takes effect immediately, and is
      * permanent once it appears in {@link Ready#committed}. A change that is not allowed returns
-     * {@link Proposal.Rejected}.
+     * {@link Proposal.Rejected}. A removal or promotion that needs other voters returns {@link Proposal.Unconfirmed}.
      *
      * @param expectedRevision the revision that the membership must have, or {@link MembershipChange#ANY_REVISION}
      */
@@ -159,6 +159,13 @@ public final class Raft {
         return role instanceof Leader leader
                 ? leader.changeMembership(change, expectedRevision)
                 : new Proposal.NotLeader(role.leader());
+    }
+
+    /** Proposes an unconfirmed change again. The results are those of {@link #changeMembership}. */
+    public Proposal resumeChange(Proposal.Unconfirmed request) {
+        return role instanceof Leader leader && request.term() == currentTerm()
+                ? leader.resumeChange(request)
+                : changeMembership(request.change(), request.expectedRevision());
     }
 
     /** Sets the cluster's initial membership. Does nothing if this server already knows a membership. */

@@ -2,6 +2,7 @@ package io.balsa.bugs;
 
 import static io.balsa.bugs.Bug.scripted;
 import static io.balsa.bugs.Bug.simulated;
+import static io.balsa.bugs.Bug.tested;
 
 import io.balsa.bugs.Bug.Patch;
 import java.util.List;
@@ -74,6 +75,11 @@ final class MembershipBugs {
                         .by(CHANGES, "expectedRevision != current.revision()", "false"),
                 scripted("a membership change may lose the quorum", "11", "17-rejected-membership-changes.txt")
                         .by(CHANGES, "return aliveVoters >= next.majority()", "return aliveVoters >= 0"),
+                tested(
+                                "a membership change counts a voter that has just died",
+                                "11",
+                                "raft.UnconfirmedChangeTest.removalDoesNotCountAVoterThatHasJustDied")
+                        .by(CHANGES, ".ackedRound >= request.round()", ".ackedRound >= 0"),
                 scripted("a learner is promoted before it has caught up", "11", "17-rejected-membership-changes.txt")
                         .by(CHANGES, "progress.caughtUpTicks == 0", "false"),
                 scripted("a server that was removed calls elections", "thesis §4.2.3", "16-membership.txt")

@@ -212,8 +212,20 @@ final class TestCluster {
         return proposal;
     }
 
+    /** Changes the membership as if the voters had just acknowledged its heartbeat round. */
     Proposal change(int id, MembershipChange change, long expectedRevision) {
-        Proposal proposal = raft(id).changeMembership(change, expectedRevision);
+        return resume(id, new Proposal.Unconfirmed(change, expectedRevision, raft(id).currentTerm(), 0));
+    }
+
+    /** Requests a change, which may then wait for its heartbeat round. */
+    Proposal request(int id, MembershipChange change) {
+        Proposal proposal = raft(id).changeMembership(change, MembershipChange.ANY_REVISION);
+        turn(id);
+        return proposal;
+    }
+
+    Proposal resume(int id, Proposal.Unconfirmed request) {
+        Proposal proposal = raft(id).resumeChange(request);
         turn(id);
         return proposal;
     }

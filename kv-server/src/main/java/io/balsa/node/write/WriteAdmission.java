@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admits writes and membership changes to the leader's log, or rejects them. A write may first wait for flow control
- * ({@link WritePacer}), for a leader ({@link HeldWrites}) or for a duplicate check ({@link IdempotentWrites}). Once it
- * is in the log, {@link PendingWrites} tracks it. Used only by the Raft thread.
+ * ({@link WritePacer}), for a leader ({@link HeldWrites}) or for a duplicate check ({@link IdempotentWrites}), and a
+ * change for the voters ({@link UnconfirmedChanges}). Once it is in the log, {@link PendingWrites} tracks it. Used only by the Raft thread.
  */
 public final class WriteAdmission implements IdempotentWrites.Listener {
     public final WritePacer pacer;
@@ -31,6 +31,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
     private final PendingWrites writes;
     private final HeldWrites heldWrites;
     private final IdempotentWrites idempotentWrites;
+    private final UnconfirmedChanges changes;
     private final Observer observer;
     private final LongSupplier nanoClock;
 
@@ -55,6 +56,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
         int electionTicks = timeouts.electionMillisMax() / Timeouts.TICK_MILLIS;
         this.heldWrites = new HeldWrites(proposals, electionTicks);
         this.idempotentWrites = new IdempotentWrites(proposals, electionTicks);
+        this.changes = new UnconfirmedChanges(raft);
         this.pacer = new WritePacer(raft, budget.work(), this::propose);
     }
 
@@ -70,6 +72,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
     public void proposeWaiting(KvStateMachine stateMachine) {
         heldWrites.propose(this::decided);
         idempotentWrites.decide(raft, stateMachine, tick, this);
+        changes.resume(tick, this::changeDecided);
     }
 
     public void advance(int ticks) {
@@ -85,6 +88,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     public void rejectNew(Refusal reason) {
         closedBecause = reason;
+        changes.drain().forEach(change -> rejectChange(reason, change.reply()));
     }
 
     /** Completes all outstanding writes and rejects later ones. */
@@ -98,7 +102,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     /** Returns the number of writes that are not in the log yet. */
     public int size() {
-        return heldWrites.size() + idempotentWrites.size() + pacer.size();
+        return heldWrites.size() + idempotentWrites.size() + pacer.size() + changes.size();
     }
 
     private void propose(WritePacer.Write write) {
@@ -169,21 +173,27 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     public void change(MembershipChange change, long expectedRevision, int timeoutTicks, Consumer<ChangeResult> reply) {
         if (closedBecause != null) {
-            reply.accept(new ChangeResult.NotApplied(closedBecause, raft.leader(), raft.currentTerm()));
-            return;
+            rejectChange(closedBecause, reply);
+        } else {
+            changeDecided(raft.changeMembership(change, expectedRevision), tick + timeoutTicks, reply);
         }
-        Proposal proposal = raft.changeMembership(change, expectedRevision);
+    }
+
+    private void changeDecided(Proposal proposal, long deadlineTick, Consumer<ChangeResult> reply) {
         if (proposal instanceof Proposal.Accepted accepted) {
             writes.add(
-                    accepted.id(),
-                    nanoClock.getAsLong(),
-                    tick + timeoutTicks,
-                    result -> reply.accept(changeResult(result)));
+                    accepted.id(), nanoClock.getAsLong(), deadlineTick, result -> reply.accept(changeResult(result)));
+        } else if (proposal instanceof Proposal.Unconfirmed unconfirmed) {
+            changes.add(unconfirmed, deadlineTick, reply);
         } else if (proposal instanceof Proposal.Rejected rejected) {
             reply.accept(new ChangeResult.Rejected(rejected, raft.leader(), raft.currentTerm()));
         } else {
-            reply.accept(new ChangeResult.NotApplied(refusal(proposal), raft.leader(), raft.currentTerm()));
+            rejectChange(refusal(proposal), reply);
         }
+    }
+
+    private void rejectChange(Refusal reason, Consumer<ChangeResult> reply) {
+        reply.accept(new ChangeResult.NotApplied(reason, raft.leader(), raft.currentTerm()));
     }
 
     private ChangeResult changeResult(WriteResult result) {
