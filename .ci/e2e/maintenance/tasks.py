@@ -30,7 +30,7 @@ def cron_recipe(machine):
 
 
 def add_member_with_slow_dns(machine):
-    machine.start_server()
+    machine.start_server("--peers=n1=127.0.0.1:9081")
     machine.spawn("new", [*machine.balsa, "server", "--id=n2", "--data-dir=n2", "--join", "--http=127.0.0.1:8082",
                           "--raft=127.0.0.1:9082", "--advertise-raft=two.test:9082"])
     succeeds("GET", "/readyz")

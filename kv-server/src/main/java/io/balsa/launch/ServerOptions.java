@@ -102,7 +102,8 @@ public final class ServerOptions {
     @Option(
             names = "--join",
             description = "Join an existing cluster. The server waits, without voting, until it is"
-                    + " added with 'balsa member add'. Cannot be combined with --peers.")
+                    + " added with 'balsa member add'. A member without --peers needs it too."
+                    + " Cannot be combined with --peers.")
     private boolean join;
 
     @Option(

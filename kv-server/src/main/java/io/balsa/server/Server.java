@@ -37,6 +37,7 @@ import io.balsa.server.check.ExposureCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.cluster.AddressUpdater;
 import io.balsa.server.cluster.ClaimGuard;
+import io.balsa.server.cluster.GrowthGuard;
 import io.balsa.server.cluster.JoinGuard;
 import io.balsa.server.cluster.Peers;
 import io.balsa.server.cluster.RaftLeaderTransfer;
@@ -267,7 +268,7 @@ public final class Server implements AutoCloseable {
         if (config.cluster().join()) {
             joined = new JoinGuard(node);
         } else if (config.cluster().isImplicit()) {
-            joined = new ClaimGuard(node, () -> peers.claimedBy() != null);
+            joined = new ClaimGuard(new GrowthGuard(node, config.id()), () -> peers.claimedBy() != null);
         }
         return config.access().authEnabled() ? new AuthenticationGuard(joined) : joined;
     }

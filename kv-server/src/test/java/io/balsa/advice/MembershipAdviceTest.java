@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class MembershipAdviceTest {
     private static final String ADD = "balsa member add";
+    private static final String PROMOTE = "balsa member promote";
     private static final String REMOVE = "balsa member remove";
 
     @RegisterExtension
@@ -48,6 +49,7 @@ final class MembershipAdviceTest {
     @Test
     @Follows({
         "MembershipCheck: balsa member add",
+        "MembershipCheck: balsa member promote",
         "HealthCheck: balsa member add",
         "Survey: balsa member add",
         "ClusterCheck: balsa member remove",
@@ -63,6 +65,9 @@ final class MembershipAdviceTest {
                 awaitFinding("standalone-directory", ADD, "--config=" + n1.file, "--", LocalNode.peers(n1, n2));
         n2.start(STEADY, "--join");
         operator.follow(standalone.command(ADD), endpoints(n1));
+        n1.stop();
+        n1.start(STEADY, "--join");
+        operator.follow(standalone.command(PROMOTE), endpoints(n1));
         n1.awaitVoters(2);
         standalone.awaitGone();
 
@@ -106,8 +111,9 @@ final class MembershipAdviceTest {
         "MembershipCheck: balsa member remove"
     })
     void twoClustersAreMergedAndTheirMembersChanged() throws Exception {
-        LocalNode n1 = operator.cluster(directory, 1).get(0);
+        LocalNode n1 = operator.node(directory, "n1");
         LocalNode n2 = operator.node(directory, "n2");
+        n1.start(STEADY, LocalNode.peers(n1));
         n2.start(STEADY);
         ReportedFinding split = awaitFinding("two-clusters", ADD, endpoints(n1, n2));
         restartEmptyWithJoin(n2);
@@ -149,16 +155,16 @@ final class MembershipAdviceTest {
 
         cluster.forEach(LocalNode::stop);
         for (LocalNode node : cluster) {
-            node.start("--election-ms=590000-600000");
+            node.start("--election-ms=590000-600000", "--join");
         }
         ReportedFinding electing = awaitFinding("no-leader", "balsa elections", endpoints(n1));
         assertThat(operator.follow(electing.command("balsa elections"), endpoints(n1)))
                 .contains("n1");
 
         cluster.forEach(LocalNode::stop);
-        n1.start();
+        n1.start("--join");
         ReportedFinding stopped = awaitFinding("no-leader", "Restart the servers that are down", endpoints(n1));
-        n2.start();
+        n2.start("--join");
         stopped.awaitGone();
         electing.awaitGone();
 
@@ -190,9 +196,9 @@ final class MembershipAdviceTest {
                         .start()
                         .waitFor())
                 .isZero();
-        n2.start(STEADY);
+        n2.start(STEADY, "--join");
         balsa("put after restart", endpoints(n1));
-        copy.start(STEADY);
+        copy.start(STEADY, "--join");
 
         ReportedFinding duplicate = awaitFinding("duplicate-server", "balsa backup", endpoints(n1));
         copy.stop();
@@ -215,11 +221,13 @@ final class MembershipAdviceTest {
     void slowLeaderThatStaysIsMovedByHand() throws Exception {
         SlowDisk.unavailable().ifPresent(Assumptions::abort);
         int port = Ports.free();
+        String raft = "127.0.0.1:" + Ports.free();
         List<String> arguments = List.of(
                 "--id=n1",
                 "--data-dir=" + directory.resolve("n1"),
                 "--http=127.0.0.1:" + port,
-                "--raft=127.0.0.1:" + Ports.free(),
+                "--raft=" + raft,
+                "--peers=n1=" + raft,
                 STEADY);
         ServerProcess n1 = new ServerProcess("n1", port, ServerProcess.java(), arguments, directory.resolve("n1.log"));
         String endpoint = "--endpoints=" + n1.http();

@@ -81,7 +81,11 @@ final class Operator implements AfterEachCallback {
     List<LocalNode> cluster(Path directory, int size) throws IOException, InterruptedException {
         List<LocalNode> cluster = new ArrayList<>(List.of(node(directory, "n1")));
         LocalNode first = cluster.get(0);
-        first.start(STEADY);
+        if (size == 1) {
+            first.start(STEADY);
+        } else {
+            first.start(STEADY, LocalNode.peers(first));
+        }
         while (cluster.size() < size) {
             LocalNode next = node(directory, "n" + (cluster.size() + 1));
             next.start(STEADY, "--join");

@@ -69,7 +69,7 @@ final class ServerAdviceTest {
         operator.follow(plain.command(CERT).with("ID=HOST", "n1=127.0.0.1"), dir);
         n1.stop();
         enableTls(n1);
-        n1.start(STEADY);
+        n1.start(STEADY, LocalNode.peers(n1));
         new ReportedFinding(plain.finding(), List.of(exposed("https", n1), ca)).awaitGone();
 
         String cluster = "--endpoints=https://" + n1.http;

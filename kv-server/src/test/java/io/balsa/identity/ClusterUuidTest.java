@@ -13,6 +13,7 @@ import static io.balsa.identity.Servers.uuid;
 import static io.balsa.identity.Servers.value;
 import static io.balsa.identity.Servers.wipe;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
@@ -62,10 +63,30 @@ final class ClusterUuidTest {
     }
 
     @Test
+    void standaloneServerGetsOtherVotersOnlyWithJoin() throws Exception {
+        start(n1);
+        start(n2, "--join");
+        n1.awaitReady();
+        String member = "{\"id\":\"n2\",\"raftAddress\":\"" + n2.raft + "\"}";
+
+        assertThat(send(n1, "POST /v1/cluster/members", member).responseBody())
+                .contains("quorum_at_risk", "n2=" + n2.raft + " --learner", "restart n1 with --join");
+        n1.balsa("member", "add", "n2=" + n2.raft, "--learner");
+        n2.awaitReady();
+        assertThat(send(n2, "POST /v1/cluster/members/n2/promote?forward", "").responseBody())
+                .contains("quorum_at_risk", "Restart n1 with --join");
+
+        n1.stop();
+        assertThatThrownBy(() -> start(n1)).hasMessageContaining("would form a second cluster");
+        assertThat(n1.check("--join").output()).doesNotContain("cannot join");
+        start(n1, "--join");
+        n1.balsa("member", "promote", "n2");
+        n1.awaitVoters(2);
+    }
+
+    @Test
     void accidentalClusterStopsAndSaysWhatToDo() throws Exception {
         foundPair();
-        assertThat(n1.check().output()).contains("would form a second cluster");
-        assertThat(n1.check("--join").output()).doesNotContain("would form a second cluster");
         wipe(n1);
 
         assertThat(n1.startUntilLogged("lists it as a member")).contains("with --join", "--peers n1=" + n1.raft);
@@ -132,6 +153,8 @@ final class ClusterUuidTest {
             case "grown" -> {
                 start(n1);
                 grow(n1, n3);
+                awaitStatus(n1, "DELETE /v1/cluster/members/n3", "", 404); // The first attempt removes it.
+                n1.awaitVoters(1);
             }
             default -> upgrade(n1);
         }

@@ -41,6 +41,7 @@ public final class Servers implements AfterEachCallback {
                 .toArray(String[]::new));
     }
 
+    /** Grows a standalone server, which runs with {@code --join} afterwards. */
     static void grow(LocalNode member, LocalNode... added) throws Exception {
         for (LocalNode node : added) {
             start(node, "--join");
@@ -48,11 +49,16 @@ public final class Servers implements AfterEachCallback {
                 send(
                         member,
                         "POST /v1/cluster/members",
-                        "{\"id\":\"" + node.id + "\",\"raftAddress\":\"" + node.raft + "\"}");
+                        "{\"id\":\"" + node.id + "\",\"raftAddress\":\"" + node.raft + "\",\"promote\":false}");
                 assertThat(send(node, "GET /v1/cluster", "").responseBody()).contains("\"id\":\"" + node.id);
             });
         }
-        Stream.of(added).forEach(LocalNode::awaitReady);
+        member.stop();
+        start(member, "--join");
+        for (LocalNode node : added) {
+            member.balsa("member", "promote", node.id);
+            node.awaitReady();
+        }
     }
 
     static void wipe(LocalNode node) throws IOException {

@@ -249,9 +249,9 @@ final class StartupCheckTest {
     }
 
     @Test
-    void newlyJoinedServerRestartedWithoutJoinFlagDoesNotBootstrapACluster() throws Exception {
+    void lastVoterThatHadJoinedDoesNotBootstrapAClusterWithoutJoinFlag() throws Exception {
         try (Store store = Store.openNew(node.data, "home", N1)) {
-            store.directory().recordVoters(Membership.of(N1, new NodeId(2)));
+            store.directory().recordVoters(Membership.of(N1));
         }
         node.start();
         assertThat(DataDirectory.inspect(node.data, "home", N1).founders()).isEmpty();
@@ -285,15 +285,22 @@ final class StartupCheckTest {
                 Files.move(each.data, directory.resolve(each.id + ".standalone"));
                 each.start("--join");
             }
-            for (String command :
-                    steps.substring(steps.indexOf("balsa member add")).strip().split(" && ", -1)) {
-                node.balsa(command.substring("balsa ".length()).split(" ", -1));
-            }
+            runAll(steps, "balsa member add");
+            node.stop();
+            node.start("--join");
+            runAll(steps, "balsa member promote");
             node.awaitVoters(3);
             assertThat(node.balsa("member", "list", "--output=json")).contains(node.raft);
             node.stop();
             assertThat(node.start(peers)).doesNotContain("--peers");
             assertThat(third.balsa("get", "owner", "--output=json")).contains("data of n1");
+        }
+    }
+
+    private void runAll(String steps, String start) {
+        int from = steps.indexOf(start);
+        for (String command : steps.substring(from, steps.indexOf('\'', from)).split(" && ", -1)) {
+            node.balsa(command.substring("balsa ".length()).split(" ", -1));
         }
     }
 

@@ -30,6 +30,7 @@ final class HostNamesTest {
                 "--http=db1.test:" + n1.httpPort,
                 "--raft=db1.test:" + n1.raftPort,
                 "--advertise-raft=" + n1.raft,
+                LocalNode.peers(n1),
                 "--etcd-port=" + Ports.free(),
                 LocalNode.STEADY);
         ServerProcess leader = new ServerProcess("n1", n1.httpPort, java, arguments, directory.resolve("n1.log"));

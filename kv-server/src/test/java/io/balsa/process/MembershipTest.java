@@ -222,7 +222,7 @@ final class MembershipTest {
                     cluster.forget(server);
                 }
             });
-            ServerProcess phoenix = cluster.startAnother("n2", "--cluster-id", "phoenix");
+            ServerProcess phoenix = cluster.startAnother("n2", "--join", "--cluster-id", "phoenix");
             cluster.awaitReady(phoenix);
             cluster.forget(old);
             old.start(); // What is left of the old cluster is refused.

@@ -49,7 +49,7 @@ final class MembershipCheck {
         } else if (!otherPeers.isEmpty()) {
             checkPeers();
         } else if (members.size() > 1) {
-            report.warning(
+            report.error(
                     "join-missing",
                     "--join",
                     "is not set, and --peers lists no other server, although the members are " + members
@@ -76,7 +76,7 @@ final class MembershipCheck {
         // A restored or recovered cluster has no founders, and its first server is meant to have --join.
         boolean isRestored =
                 directory.founders().isEmpty() && directory.members().all().size() == 1;
-        if (!soleVoter || isRestored) {
+        if (members.size() > 1 || isRestored) {
             report.note(
                     "--join",
                     "has no effect, because the data directory already belongs to a cluster",
@@ -89,7 +89,12 @@ final class MembershipCheck {
         // shrank.
         if (directory.founders().equals(List.of(self))
                 && directory.members().all().size() == 1) {
-            report.error(STANDALONE, "--join", problem, "To keep its data, remove --join." + advice);
+            report.error(
+                    STANDALONE,
+                    "--join",
+                    problem,
+                    "To keep its data, remove --join. To grow this cluster, set it after you have added a learner."
+                            + advice);
         } else {
             report.ignored("--join", problem, "Keep --join if you will add members to this cluster." + advice);
         }
@@ -141,13 +146,16 @@ final class MembershipCheck {
                         + ".";
         String additions = otherPeers.stream()
                 .map(peer -> "balsa member add " + peer + "="
-                        + config.cluster().peers().get(peer))
+                        + config.cluster().peers().get(peer) + " --learner")
                 .collect(Collectors.joining(" && "));
+        String promotions =
+                otherPeers.stream().map(peer -> "balsa member promote " + peer).collect(Collectors.joining(" && "));
         return "To discard all data and form a new cluster, stop all servers, empty their data directories and keep --peers."
                 + " To keep the data of " + self + ": (1) Start " + self
-                + " without --peers, and add --join to its settings once the others have joined. (2) Start "
+                + " without --peers. (2) Start "
                 + otherPeers
                 + " with empty data directories and --join instead of --peers." + advertise
-                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions;
+                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run '" + additions
+                + "'. (4) Restart " + self + " with --join, and run '" + promotions + "'.";
     }
 }

@@ -38,7 +38,7 @@ final class AuthenticationGuardTest {
         try (LocalNode leader = new LocalNode(directory, "n1");
                 LocalNode follower = new LocalNode(directory, "n2");
                 BalsaClient client = leader.client().build()) {
-            leader.start();
+            leader.start(LocalNode.peers(leader));
             follower.start("--join", "--auth");
             client.put("secret", "value");
             client.addMember(NewMember.of("n2", follower.raft));

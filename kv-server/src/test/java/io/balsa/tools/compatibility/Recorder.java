@@ -66,8 +66,7 @@ final class Recorder {
     void recordStopped(Path folder) throws IOException, InterruptedException {
         Path data = work.resolve("stopped");
         CoordinationData coordination = new CoordinationData(released);
-        ServerProcess server =
-                released.server("n1", data, work.resolve("stopped.log"), coordination.withEtcdPort(SHORT_LOG));
+        ServerProcess server = founder(data, work.resolve("stopped.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(server);
         coordination.writeEtcdLease();
         coordination.writePassword();
@@ -88,8 +87,8 @@ final class Recorder {
     /** Records the data directory of a server that joined from a snapshot, became the only member and was killed. */
     void recordKilled(Path folder) throws IOException, InterruptedException {
         CoordinationData coordination = new CoordinationData(released);
-        ServerProcess first = released.server(
-                "n1", work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
+        ServerProcess first =
+                founder(work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(first);
         coordination.writeEtcdLease();
         coordination.writePassword();
@@ -141,6 +140,14 @@ final class Recorder {
         List<Exchange> one = responses(released.restore(backup, work, options), requests);
         List<Exchange> other = responses(released.restore(backup, work, options), requests);
         Exchange.write(common(one, other), folder.resolve("restored.http"));
+    }
+
+    /** Configures n1 with {@code --peers}, without which it accepts no other voter. */
+    private ServerProcess founder(Path data, Path log, String... options) throws IOException {
+        int raftPort = Ports.free();
+        List<String> all = new ArrayList<>(List.of(options));
+        all.add("--peers=n1=127.0.0.1:" + raftPort);
+        return released.server("n1", data, log, Ports.free(), raftPort, all.toArray(String[]::new));
     }
 
     /** Starts n2, adds it to the cluster, and waits until it is a voter. */
