@@ -3,6 +3,7 @@ package io.balsa.http;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a PUT or DELETE travel as a POST, which proxies do not repeat: {@code POST /v1/kv/a?method=PUT}. The method is
@@ -22,6 +23,14 @@ final class MethodOverride {
             request.setMethod(HttpMethod.PUT);
         } else if (hasPair(request.uri(), "method=DELETE")) {
             request.setMethod(HttpMethod.DELETE);
+        }
+    }
+
+    /** Throws {@link Refused} if a header such as {@code X-HTTP-Method-Override} names another method. */
+    static void checkHeader(HttpMethod method, @Nullable String named) {
+        if (named != null && !named.equalsIgnoreCase(method.name())) {
+            throw new Refused(Problem.badRequest("headers that override the method are not supported: use the method"
+                    + " itself, or send a POST with the parameter method=PUT or method=DELETE"));
         }
     }
 

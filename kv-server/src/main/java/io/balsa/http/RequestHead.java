@@ -3,11 +3,16 @@ package io.balsa.http;
 import io.balsa.admission.ProxyCredentials;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The request headers that the server uses, parsed and validated in one pass. */
 public final class RequestHead {
+    /** Values of {@code Content-Encoding} that leave the body as it is. Some programs send their character set there. */
+    private static final Set<String> NO_CODING = Set.of("", "identity", "utf-8");
+
     private @Nullable String ifMatch;
     private @Nullable String ifNoneMatch;
     private @Nullable String ifFence;
@@ -22,7 +27,8 @@ public final class RequestHead {
     private @Nullable String contentType;
     private @Nullable String cluster;
     private boolean expectsContinue;
-    private boolean partial;
+    private @Nullable String unsupportedForWrites;
+    private @Nullable String methodOverride;
     private boolean forward;
     private boolean wantsHeartbeats;
     private boolean chunked;
@@ -125,9 +131,16 @@ public final class RequestHead {
         return wantsHeartbeats;
     }
 
-    /** Returns whether the request has a {@code Content-Range} header. */
-    public boolean isPartial() {
-        return partial;
+    /** Returns why a write cannot obey one of the headers, or null if there is no such header. */
+    @Nullable
+    String unsupportedForWrites() {
+        return unsupportedForWrites;
+    }
+
+    /** Returns the method that {@code X-HTTP-Method-Override} or a similar header names. */
+    @Nullable
+    String methodOverride() {
+        return methodOverride;
     }
 
     boolean expectsContinue() {
@@ -196,8 +209,11 @@ public final class RequestHead {
                     transferEncoding(value);
                 } else if (name.equalsIgnoreCase("Idempotency-Since")) {
                     idempotencySince = revision(value);
+                } else {
+                    parseUnsupportedHeader(name, value);
                 }
             }
+            case 5, 16, 19, 22 -> parseUnsupportedHeader(name, value);
             default -> {}
         }
     }
@@ -236,10 +252,28 @@ public final class RequestHead {
                 throw bad("duplicate Authorization header");
             }
             authorization = value;
-        } else if (name.equalsIgnoreCase("Content-Range")) {
-            partial = true;
         } else if (name.equalsIgnoreCase("Last-Event-ID")) {
             lastEventId = value;
+        } else {
+            parseUnsupportedHeader(name, value);
+        }
+    }
+
+    /** Records a header that the server does not obey, and must therefore reject where it matters. */
+    private void parseUnsupportedHeader(String name, String value) {
+        switch (name.toLowerCase(Locale.ROOT)) {
+            case "range", "content-range" ->
+                unsupportedForWrites = name + " is not supported: a write applies to the complete value";
+            case "content-encoding" -> {
+                if (!NO_CODING.contains(value.toLowerCase(Locale.ROOT))) {
+                    unsupportedForWrites = "Content-Encoding is not supported: send the body uncompressed,"
+                            + " or omit the header to store the compressed bytes";
+                }
+            }
+            case "if-unmodified-since" ->
+                unsupportedForWrites = "If-Unmodified-Since is not supported: send If-Match with the key's ETag";
+            case "x-http-method-override", "x-http-method", "x-method-override" -> methodOverride = value;
+            default -> {}
         }
     }
 

@@ -43,6 +43,7 @@ public final class Route {
     private boolean movesConnection;
     private boolean takesBody;
     private boolean takesFence;
+    private boolean takesConditions;
     private boolean servedWhileStopping;
     private boolean audited;
     private @Nullable Predicate<Exchange> redirect;
@@ -88,6 +89,12 @@ public final class Route {
      */
     public Route takesFence() {
         takesFence = true;
+        return this;
+    }
+
+    /** Allows {@code If-Match} and {@code If-None-Match} on a write. The handler must obey or reject each of them. */
+    public Route takesConditions() {
+        takesConditions = true;
         return this;
     }
 
@@ -164,6 +171,22 @@ public final class Route {
         }
         if (!takesFence && head.ifFence() != null) {
             throw new Refused(Problem.badRequest(this + " does not accept If-Fence, which applies only to key writes"));
+        }
+        MethodOverride.checkHeader(method, head.methodOverride());
+        if (!method.equals(HttpMethod.GET)) {
+            checkWriteHeaders(head);
+        }
+    }
+
+    /** Rejects the headers that would change the meaning of this write if it obeyed them. */
+    private void checkWriteHeaders(RequestHead head) {
+        String unsupported = head.unsupportedForWrites();
+        if (unsupported != null) {
+            throw new Refused(Problem.badRequest(unsupported));
+        }
+        if (!takesConditions && (head.ifMatch() != null || head.ifNoneMatch() != null)) {
+            throw new Refused(Problem.badRequest(this + " does not accept If-Match or If-None-Match. They apply to a"
+                    + " PUT or DELETE of a single key; a transaction or batch has its conditions in the body"));
         }
     }
 

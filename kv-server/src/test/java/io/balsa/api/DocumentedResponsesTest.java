@@ -164,7 +164,7 @@ class DocumentedResponsesTest {
             server.send("POST", target + "/keepalive", null);
             server.delete(target);
         }
-        for (String target : List.of(lease, "/v1/kv/every?lease=1000000", "/v1/kv?key=every&lease=1000000")) {
+        for (String target : List.of(lease, "/v1/kv/every/?lease=1000000", "/v1/kv?key=every/&lease=1000000")) {
             server.get(target.contains("kv") ? lease : target);
             server.put(target, "x");
             server.send("POST", target, utf8("x"));

@@ -71,10 +71,9 @@ public final class BatchService implements Service {
 
     private void begin(Exchange exchange) {
         RequestHead head = exchange.head();
-        if (head.ifMatch() != null || head.ifNoneMatch() != null || head.idempotencyKey() != null) {
+        if (head.idempotencyKey() != null) {
             throw new Refused(Problem.badRequest(
-                    "a batch does not accept the If-Match, If-None-Match and Idempotency-Key headers; "
-                            + "set ifMatch, ifNoneMatch or idempotencyKey on each operation"));
+                    "a batch does not accept the Idempotency-Key header; set idempotencyKey on each operation"));
         }
         exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }

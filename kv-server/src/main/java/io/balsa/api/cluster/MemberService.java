@@ -68,12 +68,14 @@ public final class MemberService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get("/v1/cluster", this::show).requires(RoutePermission.VIEW);
-        gateway.operatorChange(routes.post(MEMBERS, this::add)).takesBody();
+        gateway.operatorChange(routes.post(MEMBERS, this::add)).takesBody().takesConditions();
         gateway.operatorChange(routes.delete(
-                MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange)))));
+                        MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange)))))
+                .takesConditions();
         gateway.operatorChange(routes.post(
-                MEMBERS + "/{id}/promote",
-                exchange -> change(exchange, new MembershipChange.Promote(member(exchange)))));
+                        MEMBERS + "/{id}/promote",
+                        exchange -> change(exchange, new MembershipChange.Promote(member(exchange)))))
+                .takesConditions();
     }
 
     /** Sends the members as this server knows them, and their health. */
@@ -210,6 +212,9 @@ public final class MemberService implements Service {
     }
 
     private long expectedRevision(Exchange exchange) {
+        if (exchange.head().ifNoneMatch() != null) {
+            throw new Refused(Problem.badRequest("a membership change supports If-Match, but not If-None-Match"));
+        }
         return Conditions.membershipRevision(
                 exchange.head().ifMatch(), responses.node.status().membership().revision());
     }

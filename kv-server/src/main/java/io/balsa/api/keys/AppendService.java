@@ -10,6 +10,7 @@ import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
+import io.balsa.http.Parameter;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.RequestHead;
@@ -24,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 
 /** {@code POST /v1/kv/{key}}: creates a sequential key under a prefix, for queues and logs. */
 public final class AppendService implements Service {
+    private static final Parameter APPEND = new Parameter("append");
+
     private final NodeGateway gateway;
 
     public AppendService(NodeGateway gateway) {
@@ -34,7 +37,7 @@ public final class AppendService implements Service {
     public void register(Routes routes) {
         routes.post("/v1/kv/{key}", this::begin)
                 .requires(RoutePermission.WRITE)
-                .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID)
+                .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID, APPEND)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()
@@ -49,16 +52,25 @@ public final class AppendService implements Service {
         if (prefix.length > Command.Append.PREFIX_BYTES_MAX) {
             throw new Refused(Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, prefix.length));
         }
-        RequestHead head = exchange.head();
-        if (head.ifMatch() != null || head.ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest(
-                    "an append always creates a new key, so it does not accept If-Match or If-None-Match"));
-        }
-        if (head.isPartial()) {
-            throw new Refused(Problem.badRequest("Content-Range is not supported: send the complete value"));
+        if (!isMeant(exchange, prefix)) {
+            throw new Refused(Problem.badRequest("to write this key, use PUT (curl -X PUT). A POST creates a sequential"
+                    + " key under a prefix; for that, end the prefix with '/', or add the parameter 'append'"));
         }
         Key key = Key.of(prefix);
         exchange.readBody(KeyService.VALUE_BYTES_MAX, "the value", value -> append(exchange, key, value));
+    }
+
+    /**
+     * Returns whether the request cannot be a put whose method was forgotten, as in {@code curl -d}. The Java client's
+     * appends have a write ID or an idempotency key, and no content type, which curl always sends with a body.
+     */
+    private static boolean isMeant(Exchange exchange, byte[] prefix) {
+        RequestHead head = exchange.head();
+        String type = head.contentType();
+        return exchange.parameters().flag(APPEND)
+                || prefix[prefix.length - 1] == '/'
+                || exchange.parameters().has(WRITE_ID)
+                || (head.idempotencyKey() != null && (type == null || type.equals("application/octet-stream")));
     }
 
     private void append(Exchange exchange, Key prefix, ByteBuffer value) {

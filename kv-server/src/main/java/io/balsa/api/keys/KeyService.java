@@ -60,12 +60,14 @@ public final class KeyService implements Service {
                 .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID)
                 .takesBody()
                 .takesFence()
+                .takesConditions()
                 .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.delete(KEY, this::delete)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, WRITE_ID)
                 .takesFence()
+                .takesConditions()
                 .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.allowVariableInQuery(KEY);
@@ -89,9 +91,6 @@ public final class KeyService implements Service {
 
     private void put(Exchange exchange, Key key, ByteBuffer value) {
         RequestHead head = exchange.head();
-        if (head.isPartial()) {
-            throw new Refused(Problem.badRequest("Content-Range is not supported: send the complete value"));
-        }
         Precondition condition = Conditions.ofWrite(head, true);
         boolean previous = exchange.parameters().flag(PREV);
         if (Conditions.listsOtherRevisions(head.ifMatch(), condition)) {

@@ -283,10 +283,6 @@ public final class RangeService implements Service {
 
     private void delete(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        refuseIfMatch(exchange);
-        if (exchange.head().ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest("If-None-Match applies only to a single key, not to a range"));
-        }
         KeyRange range = range(parameters);
         if (range.start().length == 0 && range.end() == null) {
             throw new Refused(Problem.badRequest(

@@ -10,9 +10,6 @@ import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
-import io.balsa.http.Problem;
-import io.balsa.http.Refused;
-import io.balsa.http.RequestHead;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Command;
@@ -50,11 +47,6 @@ public final class TxnService implements Service {
     }
 
     private void begin(Exchange exchange) {
-        RequestHead head = exchange.head();
-        if (head.ifMatch() != null || head.ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest(
-                    "a transaction does not accept If-Match or If-None-Match; use modRevision or exists in 'if'"));
-        }
         exchange.readBody(BYTES_MAX, "the transaction", body -> start(exchange, body));
     }
 

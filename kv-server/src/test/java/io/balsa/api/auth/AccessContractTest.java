@@ -107,7 +107,9 @@ class AccessContractTest {
                 ? "?prefix=" + key
                 : target.equals("/v1/watch")
                         ? "?wait=1ms&key=" + key
-                        : route.startsWith("DELETE /v1/locks") ? "?fence=1" : "";
+                        : route.startsWith("DELETE /v1/locks")
+                                ? "?fence=1"
+                                : route.startsWith("POST /v1/kv") ? "?append" : "";
         String body = BODIES.get(route);
         return as(user, method, target + more, body == null ? null : body.replace("KEY", key));
     }

@@ -272,10 +272,33 @@ class TxnContractTest {
     }
 
     @Test
+    void postToAKeyAppendsOnlyIfThatIsMeant() {
+        String form = "application/x-www-form-urlencoded";
+        for (String target : new String[] {"/v1/kv/typo/a", "/v1/kv/typo/a-", "/v1/kv/typo/a_", "/v1/kv?key=typo/a"}) {
+            assertThat(server.send("POST", target, utf8("x")).text()).contains("bad_request", "-X PUT", "'append'");
+            assertThat(server.send("POST", target, utf8("x"), "Idempotency-Key", "typo", "Content-Type", form)
+                            .text())
+                    .contains("-X PUT");
+        }
+        assertThat(server.get("/v1/kv?prefix=typo/").json().path("items")).isEmpty();
+
+        assertThat(server.send("POST", "/v1/kv/meant/", utf8("x"), "Content-Type", form)
+                        .status())
+                .isEqualTo(201);
+        assertThat(server.send("POST", "/v1/kv/meant-?append", utf8("x"), "Content-Type", form)
+                        .status())
+                .isEqualTo(201);
+        assertThat(server.send("POST", "/v1/kv/meant", utf8("x"), "Idempotency-Key", "meant")
+                        .status())
+                .isEqualTo(201);
+    }
+
+    @Test
     void appendRejectsAPrefixTooLongToFitTheGeneratedKeySuffix() {
         int most = server.get("/v1/limits").json().path("appendPrefixBytes").asInt();
         assertThat(most).isEqualTo(4_076);
-        assertThat(server.send("POST", "/v1/kv/" + "p".repeat(most), utf8("x")).status())
+        assertThat(server.send("POST", "/v1/kv/" + "p".repeat(most) + "?append", utf8("x"))
+                        .status())
                 .isEqualTo(201);
         Response longer = server.send("POST", "/v1/kv/" + "p".repeat(most + 1), utf8("x"));
         assertThat(longer.status()).isEqualTo(413);

@@ -50,7 +50,8 @@ final class JoinGuardTest {
 
     private static final Map<String, String> PARAMETERS = Map.of(
             "PUT /v1/kv", "key=k",
-            "POST /v1/kv", "key=k",
+            "POST /v1/kv", "key=k&append",
+            "POST /v1/kv/{key}", "append",
             "DELETE /v1/kv", "prefix=k",
             "GET /v1/versions", "key=k",
             "POST /v1/step-down", "name=k&fence=1",
