@@ -5,7 +5,11 @@ import io.balsa.client.internal.protocol.Lifetime;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Overrides a client default for a single call. If two options conflict, the later one takes precedence. */
+/**
+ * Overrides a client default for a single call. A call accepts one fencing token, one TTL or lease, and one idempotency
+ * key, and throws an {@link IllegalArgumentException} for a different second one. Of two deadlines or consistency levels,
+ * the later one applies.
+ */
 public final class CallOption {
     enum Kind {
         DEADLINE,
@@ -116,7 +120,8 @@ public final class CallOption {
     /**
      * Guards a write with a lock's fencing token. If the lock is no longer held, the write fails with a
      * {@link FenceLostException}. The servers check the token when they apply the write, so the check is safe even if
-     * this process was paused. This option applies to all key writes and to transactions. Reads ignore it.
+     * this process was paused. This option applies to all key writes and to transactions. Reads ignore it, and
+     * other writes reject it.
      *
      * @param held the lock that must still be held
      * @return the option

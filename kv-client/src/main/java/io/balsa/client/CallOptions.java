@@ -41,34 +41,47 @@ record CallOptions(
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
+    /** Applies a caller's options. Throws IllegalArgumentException if one would cancel another's guarantee. */
     CallOptions with(CallOption... options) {
         Duration chosenDeadline = deadline;
         Consistency chosenConsistency = consistency;
         IdempotencyKey chosenKey = idempotencyKey;
         Lifetime chosenLifetime = lifetime;
         Fence chosenFence = fence;
-        boolean hasOwnKey = false;
+        String ownKey = null;
         for (CallOption option : Objects.requireNonNull(options, "options is null")) {
             switch (Objects.requireNonNull(option, "options contains null").kind) {
                 case DEADLINE -> chosenDeadline = (Duration) option.value;
                 case CONSISTENCY -> chosenConsistency = (Consistency) option.value;
-                case IDEMPOTENCY_KEY -> {
-                    chosenKey = new IdempotencyKey((String) option.value, newestRevision);
-                    hasOwnKey = true;
-                }
+                case IDEMPOTENCY_KEY -> ownKey = only("idempotency key", ownKey, (String) option.value);
                 case EXACTLY_ONCE -> chosenKey = new IdempotencyKey(randomKey(), newestRevision);
-                case TTL, LEASE -> chosenLifetime = (Lifetime) option.value;
-                case FENCE -> chosenFence = (Fence) option.value;
+                case TTL, LEASE -> chosenLifetime = only("TTL or lease", chosenLifetime, (Lifetime) option.value);
+                case FENCE -> chosenFence = only("fencing token", chosenFence, (Fence) option.value);
             }
         }
         return new CallOptions(
                 chosenDeadline,
                 chosenConsistency,
-                chosenKey,
+                ownKey == null ? chosenKey : new IdempotencyKey(ownKey, newestRevision),
                 chosenLifetime,
                 chosenFence,
                 newestRevision,
-                allowsSession && !hasOwnKey);
+                allowsSession && ownKey == null);
+    }
+
+    private static <T> T only(String what, @Nullable T earlier, T later) {
+        if (earlier != null && !earlier.equals(later)) {
+            throw new IllegalArgumentException("a call accepts only one " + what + "; remove one of the options");
+        }
+        return later;
+    }
+
+    /** Throws IllegalArgumentException if there is a fencing token, for a write that the servers cannot fence. */
+    void checkUnfenced(String verb) {
+        if (fence != null) {
+            throw new IllegalArgumentException(
+                    verb + " does not accept a fencing token, which applies only to key writes and transactions");
+        }
     }
 
     /** Returns options that have an idempotency key: the caller's, or else a random one. */

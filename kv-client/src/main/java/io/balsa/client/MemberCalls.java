@@ -40,6 +40,7 @@ final class MemberCalls {
     }
 
     static Calls.Call<String> transfer(@Nullable String target, CallOptions options) {
+        options.checkUnfenced("a leadership transfer");
         byte[] body = target == null ? UnbatchedCalls.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
         String full = options.withTimeout(RequestTarget.path("/v1/cluster/leader"));
         return new Calls.Call<>(
@@ -58,6 +59,7 @@ final class MemberCalls {
             byte[] body,
             @Nullable Long revision,
             CallOptions options) {
+        options.checkUnfenced(verb);
         String full = options.withTimeout(RequestTarget.path(path));
         Map<String, String> headers = revision == null ? Map.of() : Map.of("If-Match", "\"" + revision + "\"");
         HttpTransport.Request request = new HttpTransport.Request(method, full, headers, () -> body);

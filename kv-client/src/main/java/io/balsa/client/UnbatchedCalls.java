@@ -35,6 +35,7 @@ final class UnbatchedCalls {
             byte[] json,
             Operation.Decoder<T> decoder,
             CallOptions options) {
+        options.checkUnfenced(verb);
         String full = options.withTimeout(target);
         Supplier<HttpTransport.Request> request = () -> {
             Map<String, String> headers = Precondition.NONE.headers(options.idempotencyKey());

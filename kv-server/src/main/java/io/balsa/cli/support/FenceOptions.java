@@ -35,6 +35,9 @@ public final class FenceOptions {
     }
 
     List<CallOption> options(Map<String, String> environment) {
+        if (noFence && fence != null) {
+            throw new IllegalArgumentException("--fence and --no-fence cannot be combined; remove one of them");
+        }
         String lock = environment.get(LOCK);
         String number = environment.get(FENCE);
         String text = fence != null ? fence : lock != null && number != null ? lock + "=" + number : null;
