@@ -23,9 +23,11 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +131,12 @@ final class Calls implements AutoCloseable {
 
         Call<T> with(Operation<T> changed) {
             return new Call<>(changed, options, leases, pin, onServed, usesSession, job);
+        }
+
+        /** Returns a copy whose deadline is at most {@code limit}, which must be positive. */
+        Call<T> within(Duration limit) {
+            CallOptions limited = options.with(CallOption.deadline(TimeLimit.min(options.deadline(), limit)));
+            return new Call<>(operation, limited, leases, pin, onServed, usesSession, job);
         }
 
         Call<T> pacedBy(RetryPacer.Job work) {

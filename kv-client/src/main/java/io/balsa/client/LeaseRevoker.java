@@ -59,6 +59,9 @@ final class LeaseRevoker {
     /**
      * Removes the queue entry that a lock request with an unknown outcome may have created. Only a repetition of that
      * request reveals the entry, and its idempotency key keeps a delayed copy from creating another.
+     *
+     * <p>Each repetition that arrives renews the entry. If their responses are lost, the repetitions therefore end after
+     * one TTL, and the entry expires after another.
      */
     void undo(String lock, Calls.Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
         Cleanup<LockCalls.LockResponse> repetition = new Cleanup<>(
@@ -110,25 +113,40 @@ final class LeaseRevoker {
     private final class Cleanup<T> {
         private final Calls.Call<T> call;
         /** Ends the retries after responses that may or may not mean an outage, such as a proxy's. */
-        private final TimeLimit ttl;
+        private final TimeLimit limit;
+
+        private final Duration ttl;
         /** Receives the result of each call, and may continue with another cleanup instead of a retry. */
         private final BiFunction<@Nullable T, @Nullable Throwable, @Nullable CompletableFuture<?>> next;
 
         private final RetryPacer.Job job = calls.pacer().new Job();
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+        /** Whether a repeated lock request may have renewed its entry without revealing it. */
+        private volatile boolean mayHaveRenewed;
 
         Cleanup(
                 Calls.Call<T> call,
                 Duration ttl,
                 BiFunction<@Nullable T, @Nullable Throwable, @Nullable CompletableFuture<?>> next) {
             this.call = call;
-            this.ttl = new TimeLimit(ttl, timer::nanoTime);
+            this.ttl = ttl;
+            this.limit = new TimeLimit(ttl, timer::nanoTime);
             this.next = next;
             lifecycle.track(done);
         }
 
         void send() {
-            var unused = calls.startInternal(call.pacedInBackoff(job)).whenComplete((result, failure) -> {
+            Duration left = limit.left();
+            if (mayHaveRenewed && left.isZero()) {
+                done.complete(true);
+                return;
+            }
+            boolean renews = call.operation().grantsLease();
+            Calls.Call<T> attempt = renews ? call.within(left.isZero() ? ttl.dividedBy(2) : left) : call;
+            var unused = calls.startInternal(attempt.pacedInBackoff(job)).whenComplete((result, failure) -> {
+                if (renews && failure instanceof UnknownOutcomeException) {
+                    mayHaveRenewed = true;
+                }
                 CompletableFuture<?> successor = next.apply(result, failure);
                 if (successor != null) {
                     var unusedToo = successor.thenRun(() -> done.complete(true));
@@ -146,7 +164,7 @@ final class LeaseRevoker {
 
         private boolean isRetryable(Throwable failure) {
             return RecipeFailures.isTransient(failure)
-                    || (failure instanceof UnknownOutcomeException && !ttl.isExpired());
+                    || (failure instanceof UnknownOutcomeException && !limit.isExpired());
         }
     }
 }

@@ -424,6 +424,23 @@ final class WaiterOutageTest {
     }
 
     @Test
+    void undoWhoseResponsesAreLostStopsRenewingTheEntryAfterOneTtl() {
+        ttlMillis = 2_000;
+        CompletableFuture<Held> held = lock().acquireAsync(FOREVER);
+        Sent first = client.next("/v1/locks");
+        held.cancel(false);
+        first.respond(Response.drop());
+        run(ttlMillis / 2, request -> Response.drop()); // The request itself fails.
+
+        assertThat(run(ttlMillis + 10, request -> Response.drop())).anyMatch(WaiterOutageTest::isLockRequest);
+        assertThat(run(60_000, request -> Response.drop())).noneMatch(WaiterOutageTest::isLockRequest);
+    }
+
+    private static boolean isLockRequest(Sent sent) {
+        return sent.target.startsWith("/v1/locks");
+    }
+
+    @Test
     void acquisitionThatWasCertainlyRejectedSendsNothingAfterwards() {
         CompletableFuture<Held> held = lock().acquireAsync(Duration.ofSeconds(1));
         run(10_000, request -> NO_LEADER);

@@ -22,6 +22,8 @@ final class ClientSimulationBugs {
                         .by(SURVEY, "exclude(candidate, BESIDE);", ""),
                 tested("the client trusts a cached address of another cluster", IDENTITY, SIMULATION)
                         .by("client/internal/net/Connector.java", "addresses.mustBypassCache()", "false"),
+                tested("undoing a lock request renews its entry forever", "62", SIMULATION)
+                        .by("client/LeaseRevoker.java", "mayHaveRenewed && left.isZero()", "false"),
                 tested("a cache's listener gets no previous value", "cache listeners", SIMULATION)
                         .by("client/TypedCache.java", "previous == null ? null : previous.raw()", "null"));
     }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Everything between the clients and the servers: addresses, a host name, proxies and their faults. Thread-safe. */
 final class Network implements AutoCloseable {
+    static final String UNANSWERED = "unanswered";
+
     private static final String HOST = "balsa.test";
     private static final long DNS_CACHE_MILLIS = 30_000;
     private static final long SLOW_MILLIS = 2_000;
@@ -79,6 +81,9 @@ final class Network implements AutoCloseable {
 
     /** Delays the response to each successful POST, because a real disk does not follow the simulated clock. */
     volatile long flushMillis;
+
+    /** Whether requests for a lock whose name contains {@link #UNANSWERED} lose their responses. */
+    volatile boolean losesLockResponses;
 
     volatile @Nullable StatusFault statusFault;
     volatile long latencyMillis;
@@ -231,7 +236,9 @@ final class Network implements AutoCloseable {
             client.send(server.httpPort, earlier).close();
         }
         try (HttpProxy.Response response = client.send(server.httpPort, request)) {
-            if (drawn == Fault.LOST_RESPONSE) {
+            boolean isUnanswered =
+                    losesLockResponses && request.target().contains(UNANSWERED) && response.status() / 100 == 2;
+            if (drawn == Fault.LOST_RESPONSE || isUnanswered) {
                 throw new IOException("lost");
             }
             if (request.method().equals("POST")) {

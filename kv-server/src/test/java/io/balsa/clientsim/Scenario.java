@@ -75,6 +75,9 @@ final class Scenario {
             world.finish(applications);
             checkRecovery();
         }
+        if (!world.hasFailed()) {
+            FailedAcquisition.run(world, clusters.leaseTime, events.server());
+        }
     }
 
     private void openClients() {
