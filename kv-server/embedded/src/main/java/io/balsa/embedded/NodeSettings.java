@@ -50,8 +50,10 @@ final class NodeSettings {
         // The standard preset adapts down to 150 ms, which an application's garbage collection often exceeds.
         if (!given.containsKey("preset")) {
             // A node that no peer can reach has no election to lose, so its timeout only delays a restart.
-            boolean alone = !given.containsKey("peers") && !given.containsKey("raft");
-            all.putIfAbsent("election-ms", alone ? "150-300" : "1000-2000");
+            // The short timeout would not fit a heartbeat interval that was chosen for the long one.
+            boolean isShort =
+                    !given.containsKey("peers") && !given.containsKey("raft") && !given.containsKey("heartbeat-ms");
+            all.putIfAbsent("election-ms", isShort ? "150-300" : "1000-2000");
         }
         return all.entrySet().stream()
                 .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())

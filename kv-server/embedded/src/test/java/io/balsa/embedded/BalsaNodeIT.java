@@ -192,6 +192,13 @@ final class BalsaNodeIT {
     }
 
     @Test
+    void aLoneNodeAcceptsTheHeartbeatIntervalOfACluster() {
+        BalsaNode node = start(node("n1").setting("heartbeat-ms", "100"));
+
+        assertThat(node.client().put("k", "v").version()).isEqualTo(1);
+    }
+
+    @Test
     void aFailedStartNamesTheCauseAndFreesTheDirectory() {
         BalsaNode running = start(node("n1"));
         assertThatThrownBy(node("n1")::start)
