@@ -88,8 +88,6 @@ final class BalsaHealth {
                 if (blockage.reason().failsHealth()) {
                     fault = "The " + job + " is blocked: " + blockage.explanation();
                 }
-            } else if (jobs.timers(job).stream().anyMatch(JobTimer::isUnrecorded)) {
-                problems.put(name, "unrecorded: the user lacks a permission on " + JobStore.prefix(job.election()));
             }
         }
         if (!problems.isEmpty()) {

@@ -3,19 +3,13 @@ package io.balsa.spring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 
 /** The jobs of this application. Thread-safe. */
 final class JobRegistry {
-    private static final Log LOG = LogFactory.getLog(JobRegistry.class);
-
     private record Entry(Job job, String method) {}
 
     private final LeaderElections elections;
@@ -26,7 +20,6 @@ final class JobRegistry {
     // Guarded by this.
     private final Map<List<String>, Entry> jobs = new HashMap<>();
     private final List<Consumer<Job>> listeners = new ArrayList<>();
-    private final Set<String> deniedElections = new HashSet<>();
 
     JobRegistry(LeaderElections elections, JobProperties properties) {
         this.elections = elections;
@@ -95,15 +88,5 @@ final class JobRegistry {
     synchronized void subscribe(Consumer<Job> listener) {
         listeners.add(listener);
         jobs.values().forEach(entry -> listener.accept(entry.job()));
-    }
-
-    /** Warns, once per election, that runs cannot be recorded. */
-    synchronized void warnDenied(String election, String permission) {
-        if (deniedElections.add(election)) {
-            LOG.warn("The runs of election '" + election + "' cannot be recorded, because the user lacks the '"
-                    + permission + "' permission on the prefix '" + JobStore.prefix(election) + "'. Its jobs follow"
-                    + " each instance's own schedule, so a handover can repeat or skip a run. To prevent that, add"
-                    + " --grant read,write:" + JobStore.prefix(election) + " to the user's role.");
-        }
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the {@link JobRecord} of one schedule. Only one thread at a time may use it, apart from
- * {@link #blockage} and {@link #isDenied}.
+ * {@link #blockage}.
  *
  * <p>Writes carry the fencing token, so the record that a leader reads first contains every claim of its predecessors.
  * They also compare the revision, so that a delayed write cannot overwrite a later one of the same leader.
@@ -43,7 +43,6 @@ final class JobStore {
     private boolean unsaved;
     private volatile @Nullable String readFailure;
     private volatile @Nullable String writeFailure;
-    private volatile boolean denied;
 
     JobStore(JobRegistry registry, Job job, int schedule, Clock clock) {
         this.registry = registry;
@@ -54,17 +53,12 @@ final class JobStore {
         this.record = empty;
     }
 
-    static String prefix(String election) {
+    private static String prefix(String election) {
         return "balsa/jobs/" + election + "/";
     }
 
     JobRecord record() {
         return record;
-    }
-
-    /** Returns whether the user lacks the permission to record runs. Each term tries again. */
-    boolean isDenied() {
-        return denied;
     }
 
     /** Returns whether the latest write failed. */
@@ -104,7 +98,6 @@ final class JobStore {
     void beginTerm() {
         revision = -1;
         unsaved = false;
-        denied = false;
         record = JobRecord.empty(clock.instant());
         readFailure = null;
         writeFailure = null;
@@ -112,7 +105,7 @@ final class JobStore {
 
     /** Updates the job's last success in the background. Followers call this for their metrics. */
     void observe() {
-        if (denied || !isReadDue()) {
+        if (!isReadDue()) {
             return;
         }
         var unused = registry.elections().client().getAsync(key).whenComplete((stored, failure) -> {
@@ -121,8 +114,6 @@ final class JobStore {
             } else if ((failure instanceof CompletionException ? failure.getCause() : failure)
                     instanceof ForbiddenException) {
                 job.observe(empty);
-                registry.warnDenied(job.election(), "read");
-                denied = true;
             }
         });
     }
@@ -228,11 +219,11 @@ final class JobStore {
 
     /** Handles a failed request, and returns its description. */
     private String failed(BalsaException failure, String permission) {
+        String description = "the leader cannot " + permission + " its record '" + key + "': " + failure.getMessage();
         if (failure instanceof ForbiddenException) {
             job.observe(record);
-            registry.warnDenied(job.election(), permission);
-            denied = true;
+            return description + ". Add --grant read,write:" + prefix(job.election()) + " to the user's role.";
         }
-        return "the leader cannot " + permission + " its record '" + key + "': " + failure.getMessage();
+        return description;
     }
 }

@@ -76,12 +76,7 @@ final class JobTimer {
         return Optional.ofNullable(phase)
                 .filter(current -> current.isLateBy(registry.properties().warnAfter()))
                 .map(Phase::blockage)
-                .or(() -> leadersStore().filter(store -> !store.isDenied()).flatMap(JobStore::blockage));
-    }
-
-    /** Returns whether this instance runs the job without the permission to record it. Thread-safe. */
-    boolean isUnrecorded() {
-        return leadersStore().filter(JobStore::isDenied).isPresent();
+                .or(() -> leadersStore().flatMap(JobStore::blockage));
     }
 
     private Optional<JobStore> leadersStore() {
@@ -176,11 +171,11 @@ final class JobTimer {
                 store.beginTerm();
             }
             term = current;
-            if (current == null || store.isDenied()) {
-                followLocalSchedule(current);
+            if (current == null) {
+                followLocalSchedule();
             } else if (store.synchronize(current.held(), this::takeOver)) {
                 followRecord(current);
-            } else if (!store.isDenied()) {
+            } else {
                 pause(POLL);
             }
         }
@@ -214,21 +209,19 @@ final class JobTimer {
             JobRecord last = store.record();
             Instant due = awaitDue(job.catchUp() ? schedule.nextWithCatchUp(last, times) : schedule.next(last, times));
             if (due != null) {
-                dispatch(current, due, true);
+                dispatch(current, due);
                 if (store.isFailing()) {
                     pause(POLL);
                 }
             }
         }
 
-        private void followLocalSchedule(@Nullable Term current) {
-            if (current == null && registry.elections().isCandidate(job.election())) {
+        private void followLocalSchedule() {
+            if (registry.elections().isCandidate(job.election())) {
                 store.observe();
             }
             Instant due = awaitDue(schedule.next(local, times(start)));
-            if (due != null && current != null) {
-                dispatch(current, due, false);
-            } else if (due != null) {
+            if (due != null) {
                 job.skips(Job.Skip.NOT_LEADER).increment();
                 advanceLocalSchedule(due);
             }
@@ -258,7 +251,7 @@ final class JobTimer {
             }
         }
 
-        private void dispatch(Term current, Instant due, boolean recorded) {
+        private void dispatch(Term current, Instant due) {
             Term.Run run = current.tryReserve(job).orElse(null);
             if (run == null) {
                 pause(POLL);
@@ -266,7 +259,7 @@ final class JobTimer {
             }
             try {
                 phase = new Phase(NO_THREAD, System.nanoTime(), Duration.ZERO);
-                new Handoff(task, () -> run.execute(() -> claimAndRun(current, run, due, recorded)))
+                new Handoff(task, () -> run.execute(() -> claimAndRun(current, run, due)))
                         .execute(scheduler, current::isDraining, () -> !current.isActive() || handle.isDone());
             } finally {
                 phase = null;
@@ -274,18 +267,16 @@ final class JobTimer {
             }
         }
 
-        private void claimAndRun(Term current, Term.Run run, Instant due, boolean recorded) {
+        private void claimAndRun(Term current, Term.Run run, Instant due) {
             phase = null;
             if (run.isInterrupted() || handle.isDone()) {
                 return;
             }
-            if (recorded && !store.claim(due, current.held())) {
-                if (!store.isDenied()) {
-                    job.skips(Job.Skip.CLAIM_FAILED).increment();
-                }
+            if (!store.claim(due, current.held())) {
+                job.skips(Job.Skip.CLAIM_FAILED).increment();
                 return;
             }
-            if (recorded && store.record().attempt() > 1) {
+            if (store.record().attempt() > 1) {
                 LOG.warn("Repeating the unfinished run of the " + job + " for " + due + ": attempt "
                         + store.record().attempt() + " of "
                         + registry.properties().maxAttempts());
@@ -296,9 +287,7 @@ final class JobTimer {
                 scheduled.execute(task);
             } finally {
                 phase = null;
-                if (recorded) {
-                    record(scheduled.outcome(), current);
-                }
+                record(scheduled.outcome(), current);
                 advanceLocalSchedule(due);
             }
         }

@@ -569,38 +569,36 @@ class JobsIT {
 
     @Test
     @Tag("slow")
-    void aUserWithoutPermissionRunsUnrecordedAfterOneWarning() throws Exception {
+    void jobIsBlockedUntilItsUserMayRecordIt() throws Exception {
         String secret = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =
                 BalsaClient.builder().endpoints(cluster.urls()).token(secret).build()) {
             try {
-                assertRunsUnrecorded(operator, "read", Right.LOCK);
-                assertRunsUnrecorded(operator, "write", Right.LOCK, Right.READ);
+                assertBlocked(operator, "read", Right.LOCK);
+                assertBlocked(operator, "write", Right.LOCK, Right.READ);
             } finally {
                 operator.access().disable();
             }
         }
     }
 
-    private void assertRunsUnrecorded(BalsaClient operator, String missing, Right... granted) throws Exception {
+    private void assertBlocked(BalsaClient operator, String missing, Right... granted) throws Exception {
         operator.access().putRole(Role.named("app").with("", granted));
         operator.access().putUser("app", List.of("app"));
         String token = operator.access().newToken("app").secret();
         Jobs.Quick job = new Jobs.Quick();
         Warnings warnings = new Warnings();
         try (Instance instance = start(List.of("balsa.token=" + token), Actuator.class, warnings, job, new Daily())) {
-            for (int i = 0; i < 5; i++) {
-                assertThat(next(job.runs).name()).isEqualTo(election);
-            }
-            assertThat(instance.elections().isLeader()).isTrue();
-            assertThat(Health.of(instance.context).details().get("jobs"))
-                    .asString()
-                    .contains("unrecorded");
+            eventually(() -> warnings.messages.stream()
+                    .anyMatch(message -> message.contains("Quick.onLeader")
+                            && message.contains("cannot " + missing)
+                            && message.contains("--grant read,write:balsa/jobs/" + election + "/")));
+            assertThat(Health.of(instance.context).status()).isEqualTo("DOWN");
+            assertThat(job.runs).isEmpty();
+
+            operator.access().putRole(Role.named("app").with("", Right.LOCK, Right.READ, Right.WRITE));
+            assertThat(next(job.runs).name()).isEqualTo(election);
         }
-        assertThat(warnings.messages)
-                .singleElement()
-                .asString()
-                .contains("lacks the '" + missing + "' permission on the prefix 'balsa/jobs/" + election + "/'");
     }
 
     @Test
