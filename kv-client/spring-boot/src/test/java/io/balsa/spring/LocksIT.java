@@ -147,6 +147,19 @@ class LocksIT {
     }
 
     @Test
+    void unnamedApplicationGetsNoSharedNamespace() {
+        List<String> properties = List.of("balsa.endpoints=" + cluster.url("n1"));
+        assertThatThrownBy(() -> new Instance(properties, Adapters.class, ShedLock.class))
+                .hasMessageContaining("The locks have no namespace");
+        try (Instance instance = new Instance(properties, Adapters.class)) {
+            for (Class<?> type : List.of(LockProvider.class, LockRegistry.class)) {
+                assertThatThrownBy(() -> instance.context.getBean(type))
+                        .hasMessageContaining("Set spring.application.name or balsa.locks.namespace");
+            }
+        }
+    }
+
+    @Test
     @Tag("slow")
     void shedLockExcludesOthersAndFencesFormerHolders() throws Exception {
         int leases = client.listLeases(null).items().size();
@@ -269,7 +282,7 @@ class LocksIT {
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
                 .isZero();
         Warnings warnings = new Warnings();
-        List<String> properties = List.of("balsa.endpoints=" + cluster.url("n1"));
+        List<String> properties = List.of("balsa.endpoints=" + cluster.url("n1"), "balsa.locks.namespace=billing");
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
             new Instance(properties, warnings, Adapters.class, loader.loadClass("Billing")).close();
