@@ -3,6 +3,7 @@ package io.balsa.cli.support;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.Consistency;
+import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.text.FileTarget;
@@ -21,7 +22,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options shared by all commands that connect to a cluster. Filled by picocli. */
 public final class ClientOptions {
-    static final String DEFAULT_ENDPOINTS = "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083";
+    static final String DEFAULT_ENDPOINTS = PlaintextPolicy.DEFAULT_ENDPOINTS;
 
     private static final String TOKEN = "BALSA_TOKEN";
 

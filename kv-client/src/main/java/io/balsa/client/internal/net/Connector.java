@@ -5,6 +5,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,6 +56,7 @@ final class Connector {
     private final @Nullable InetAddress address;
 
     private final HostAddresses addresses;
+    private final boolean needsVerification;
 
     /** Creates a connector whose {@code connectTimeout} covers both the TCP connect and the TLS handshake. */
     Connector(
@@ -74,6 +76,7 @@ final class Connector {
         this.connectMillisMax = (int) Math.min(Math.max(1, connectTimeout.toMillis()), Integer.MAX_VALUE);
         this.address = endpoint.address();
         this.hostHeader = endpoint.authority();
+        this.needsVerification = tls.plainText().needsVerification(endpoint);
     }
 
     Endpoint endpoint() {
@@ -195,7 +198,8 @@ final class Connector {
             while (left.addresses.hasNext() && !isConnected && !caller.isCancelled()) {
                 InetAddress next = left.addresses.next();
                 // A TLS handshake needs a response anyway, and proves the name. The last address has no alternative.
-                boolean needsProbe = context == null && (left.addresses.hasNext() || !left.isListed);
+                boolean needsProbe =
+                        context == null && (left.addresses.hasNext() || !left.isListed || needsVerification);
                 boolean isNew = left.isListed ? tried.add(next) : !tried.contains(next);
                 if (isNew && (needsProbe ? probe(next, left) : dial(next, left))) {
                     return;
@@ -221,7 +225,15 @@ final class Connector {
                         failed(end.cause());
                         addresses.unresponsive(next);
                     }
-                    boolean isUsable = end.isSuccess() && (left.isListed || addresses.isSameCluster(response.getNow()));
+                    boolean isForeign = needsVerification
+                            && end.isSuccess()
+                            && !response.getNow().contains("Raft-Node");
+                    if (isForeign) {
+                        failed(new IOException("not a Balsa server, so the token was not sent; set the endpoints"));
+                    }
+                    boolean isUsable = end.isSuccess()
+                            && !isForeign
+                            && (left.isListed || addresses.isSameCluster(response.getNow()));
                     if (!isUsable || isConnected || !dial(next, left)) {
                         tryNext(left);
                     }
