@@ -33,8 +33,14 @@ final class TlsOptions {
 
     @Option(
             names = "--tls-client-auth",
-            description = "Require clients to present a certificate signed by --tls-ca (mutual TLS).")
+            description =
+                    "Require clients to present a certificate signed by --tls-ca (mutual TLS). Implies --tls-client-login.")
     private boolean clientAuth;
+
+    @Option(
+            names = "--tls-client-login",
+            description = "Let a client certificate signed by --tls-ca authenticate the user that it names.")
+    private boolean clientLogin;
 
     @Option(
             names = "--raft-tls-cert",
@@ -77,14 +83,17 @@ final class TlsOptions {
             throw new IllegalArgumentException(
                     "--tls-cert and --tls-key must be set together, and --tls-ca requires both");
         }
-        if (clientAuth && authorities == null) {
-            throw new IllegalArgumentException("--tls-client-auth needs --tls-ca to verify client certificates");
+        if ((clientAuth || clientLogin) && authorities == null) {
+            throw new IllegalArgumentException((clientAuth ? "--tls-client-auth" : "--tls-client-login")
+                    + " needs --tls-ca to verify client certificates");
         }
         TlsConfig http = certificate == null || key == null
                 ? null
                 : TlsConfig.forClients(certificate, key, authorities, optional);
         if (http != null && clientAuth) {
             http = http.requiringClientCertificates();
+        } else if (http != null && clientLogin) {
+            http = http.withCertificateLogin();
         }
         TlsConfig raft = raft();
         if (http == null && raft == null && optional) {

@@ -36,7 +36,7 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
             boolean mutual = config.clientCertificates() == TlsConfig.ClientCertificates.MUTUAL;
             PeerTrust trust =
                     new PeerTrust(jdkTrustManager(credentials.authorities()), config.caFile(), config.names(), mutual);
-            boolean certificateOptional = config.clientCertificates() == TlsConfig.ClientCertificates.OPTIONAL;
+            boolean certificateOptional = config.clientCertificates().areOptional();
             server.trustManager(trust).clientAuth(certificateOptional ? ClientAuth.OPTIONAL : ClientAuth.REQUIRE);
             if (!mutual) {
                 return new Contexts(server.build(), null, credentials.certificate());

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The names in the remote end's certificate. A connection keeps them from its handshake until it closes.
  *
  * @param names the common name, then the subject alternative names: host names, IP addresses, URIs and email addresses
+ * @param mayLogIn whether the port trusts its CAs to name users. It may share them with other services
  */
-public record PeerCertificate(List<String> names) {
+public record PeerCertificate(List<String> names, boolean mayLogIn) {
     private static final AttributeKey<PeerCertificate> KEY = AttributeKey.valueOf(PeerCertificate.class, "peer");
 
     /** The types of subject alternative names with string values (RFC 5280, 4.2.1.6): email, DNS, URI and IP. */
@@ -32,7 +33,12 @@ public record PeerCertificate(List<String> names) {
     static PeerCertificate of(X509Certificate certificate) {
         Set<String> names = new LinkedHashSet<>(commonNames(certificate));
         names.addAll(alternativeNames(certificate, STRING_NAME_TYPES));
-        return new PeerCertificate(new ArrayList<>(names));
+        return new PeerCertificate(new ArrayList<>(names), false);
+    }
+
+    /** Returns the name of the user that this certificate authenticates, or null if there is none. */
+    public @Nullable String user() {
+        return mayLogIn && !names.isEmpty() ? names.get(0) : null;
     }
 
     /** Returns the subject alternative names whose RFC 5280 tags are among {@code types}. */

@@ -24,12 +24,22 @@ public record TlsConfig(
         boolean optional) {
     /** The certificate requirement for the remote end. */
     public enum ClientCertificates {
-        /** A client certificate is optional, but must be valid if presented. */
+        /** A client certificate is optional, but must be valid if presented. It authenticates no user. */
         OPTIONAL,
-        /** A valid client certificate is required. */
+        /** Like {@link #OPTIONAL}, but a certificate authenticates the user that it names. */
+        LOGIN,
+        /** A valid client certificate is required, and authenticates the user that it names. */
         REQUIRED,
         /** Mutual TLS between servers: each end presents its certificate and verifies the other's. */
-        MUTUAL
+        MUTUAL;
+
+        boolean areOptional() {
+            return this == OPTIONAL || this == LOGIN;
+        }
+
+        boolean authenticateUsers() {
+            return this == LOGIN || this == REQUIRED;
+        }
     }
 
     /** Returns the settings for a client port that does not require client certificates. */
@@ -42,9 +52,14 @@ public record TlsConfig(
         return new TlsConfig(port, certificate, key, caFile, ClientCertificates.REQUIRED, names, optional);
     }
 
+    /** Returns a copy whose optional client certificates authenticate users. {@link #caFile} must be set. */
+    public TlsConfig withCertificateLogin() {
+        return new TlsConfig(port, certificate, key, caFile, ClientCertificates.LOGIN, names, optional);
+    }
+
     /** Returns whether a client can connect without a certificate. */
     public boolean isOpen() {
-        return optional || clientCertificates == ClientCertificates.OPTIONAL;
+        return optional || clientCertificates.areOptional();
     }
 
     /** Returns the settings for the peer port, which uses mutual TLS. */

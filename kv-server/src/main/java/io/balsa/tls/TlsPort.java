@@ -151,10 +151,11 @@ public final class TlsPort implements AutoCloseable {
         return handler;
     }
 
-    private static void attachPeerCertificate(SslHandler handler, Channel channel) {
+    private void attachPeerCertificate(SslHandler handler, Channel channel) {
         try {
-            PeerCertificate.of((X509Certificate) handler.engine().getSession().getPeerCertificates()[0])
-                    .attachTo(channel);
+            PeerCertificate remote = PeerCertificate.of(
+                    (X509Certificate) handler.engine().getSession().getPeerCertificates()[0]);
+            new PeerCertificate(remote.names(), config.clientCertificates().authenticateUsers()).attachTo(channel);
         } catch (SSLPeerUnverifiedException none) {
             // The certificate is optional on some ports.
         }

@@ -56,7 +56,8 @@ final class EtcdSecurityTest {
                 "--operator-token=" + directory.resolve("token"),
                 "--tls-cert=" + directory.resolve("n1.crt"),
                 "--tls-key=" + directory.resolve("n1.key"),
-                "--tls-ca=" + directory.resolve("ca.crt"));
+                "--tls-ca=" + directory.resolve("ca.crt"),
+                "--tls-client-login");
         balsa("role", "set", "reader", "--grant", "read:app/");
         balsa("user", "set", "app", "--role", "reader");
         anonymous = EtcdClient.connect(port, AUTHORITY, null);

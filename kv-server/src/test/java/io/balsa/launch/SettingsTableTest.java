@@ -93,7 +93,8 @@ final class SettingsTableTest {
             case "--id" -> "n7";
             case "--cluster-id", "--raft-tls-names", "--node-name", "--zone" -> "other";
             case "--peers" -> node.id + "=" + node.raft + ",n9=127.0.0.1:" + Ports.free();
-            case "--join", "--auth", "--tls-client-auth", "--tls-optional", "--read-leases" -> "true";
+            case "--join", "--auth", "--tls-client-auth", "--tls-client-login", "--tls-optional", "--read-leases" ->
+                "true";
             case "--data-dir", "--audit-log", "--operator-token" -> file(setting.substring(2));
             case "--http", "--raft", "--advertise-raft" -> "127.0.0.1:" + Ports.free();
             case "--etcd-port" -> Integer.toString(Ports.free());
@@ -198,13 +199,17 @@ final class SettingsTableTest {
     }
 
     private void assertCell(LocalNode node, String setting, State state, String effect) throws Exception {
-        List<String> base = setting.contains("tls")
+        List<String> needed = setting.contains("tls")
                 ? tlsOptions()
                 : switch (setting) {
                     case "--operator-token" -> List.of("--auth");
                     case "--advertise-etcd", "--etcd-token-seconds" -> List.of("--etcd-port=0");
                     default -> List.of();
                 };
+        List<String> base = new ArrayList<>(needed);
+        if (needsJoin(state) && !setting.matches("--peers|--join")) {
+            base.add("--join");
+        }
         List<String> changed = new ArrayList<>(base);
         changed.removeIf(option -> option.startsWith(setting + "="));
         changed.add(setting + "=" + sample(setting, node));
@@ -215,7 +220,9 @@ final class SettingsTableTest {
         if (effect.equals("applies")) {
             assertThat(check.output()).as(cell).doesNotContain(setting);
             if (setting.equals("--log-format")) { // It configures the process, not the server.
-                assertThat(node.check().exit()).as("back to text").isZero();
+                assertThat(node.check(base.toArray(String[]::new)).exit())
+                        .as("back to text")
+                        .isZero();
             } else {
                 assertThat(node.config(options))
                         .as(cell)
@@ -244,10 +251,20 @@ final class SettingsTableTest {
         }
     }
 
+    /** The directory of the removed server still lists it as a member. */
+    private static boolean needsJoin(State state) {
+        return state == State.MEMBER || state == State.REMOVED;
+    }
+
     /** Observes the settings that stored data could override. */
     private void assertRunsWithChangedSettings(State state, LocalNode node) throws Exception {
         Path audit = directory.resolve(state + ".audit");
-        node.start("--quota-mb=1", "--auth", "--operator-token=" + file("operator-token"), "--audit-log=" + audit);
+        node.start(
+                "--quota-mb=1",
+                "--auth",
+                "--operator-token=" + file("operator-token"),
+                "--audit-log=" + audit,
+                "--join=" + needsJoin(state));
         if (state != State.REMOVED) {
             await("authentication on " + state)
                     .atMost(LocalNode.WAIT_MAX)

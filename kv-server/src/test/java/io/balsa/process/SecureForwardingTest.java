@@ -61,6 +61,7 @@ final class SecureForwardingTest {
             node.start(
                     LocalNode.peers(nodes),
                     "--tls-ca=" + pem("ca"),
+                    "--tls-client-login",
                     "--tls-cert=" + pem(node.id),
                     "--tls-key=" + pem(node.id + "-key"));
             urls.add("https://" + node.http);

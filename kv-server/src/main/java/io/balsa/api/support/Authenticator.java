@@ -30,9 +30,8 @@ public final class Authenticator {
         String authorization = exchange.head().authorization();
         if (authorization == null) {
             PeerCertificate certificate = exchange.clientCertificate();
-            return certificate == null || certificate.names().isEmpty()
-                    ? Credential.ANONYMOUS
-                    : Credential.ofCertificate(certificate.names().get(0));
+            String user = certificate == null ? null : certificate.user();
+            return user == null ? Credential.ANONYMOUS : Credential.ofCertificate(user);
         }
         if (!authorization.equals(lastAuthorization)) {
             if (!authorization.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {

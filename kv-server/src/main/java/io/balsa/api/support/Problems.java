@@ -89,6 +89,13 @@ public final class Problems {
                 "the token has expired, was deleted, or was not issued by this cluster; an operator can create another with 'balsa token new USER'");
     }
 
+    /** Reports a request whose only credential is a certificate, on a port where those authenticate no user. */
+    static Problem certificateLoginOff() {
+        return Problem.of(
+                UNAUTHENTICATED,
+                "a client certificate logs in only if the server has --tls-client-login; otherwise, send a token");
+    }
+
     static Problem forbidden(String detail) {
         return Problem.of(FORBIDDEN, detail);
     }

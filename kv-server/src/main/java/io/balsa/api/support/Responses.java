@@ -11,6 +11,7 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
+import io.balsa.tls.PeerCertificate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the headers and error responses that all endpoints share. Owned by one event loop. */
@@ -153,6 +154,10 @@ public final class Responses {
     private Problem denial(Exchange exchange, boolean known) {
         if (!known && exchange.head().authorization() != null) {
             return Problems.invalidToken();
+        }
+        PeerCertificate certificate = exchange.clientCertificate();
+        if (!known && certificate != null && !certificate.mayLogIn()) {
+            return Problems.certificateLoginOff();
         }
         String user = known ? user(exchange) : null;
         return user == null ? Problems.denied(known) : ((RoutePermission) exchange.permission()).deniedTo(user);

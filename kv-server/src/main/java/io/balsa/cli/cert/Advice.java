@@ -36,7 +36,7 @@ final class Advice {
                 subjects.stream().filter(subject -> !subject.isServer()).toList();
         if (!clients.isEmpty()) {
             out.println();
-            out.println("Clients:");
+            out.println("Clients, whose certificates log in if the servers have --tls-client-login:");
             for (Subject client : clients) {
                 out.println("  balsa status" + options(client, "--cert", "--key", "--cacert")
                         + " --endpoints https://HOST:PORT,...");

@@ -108,9 +108,8 @@ final class ClientConnection {
     Credential credential(@Nullable String token, boolean acceptsExpiredSession) {
         if (token == null || token.isEmpty()) {
             PeerCertificate certificate = certificate();
-            return certificate == null || certificate.names().isEmpty()
-                    ? Credential.ANONYMOUS
-                    : Credential.ofCertificate(certificate.names().get(0));
+            String user = certificate == null ? null : certificate.user();
+            return user == null ? Credential.ANONYMOUS : Credential.ofCertificate(user);
         }
         boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
         String bare = token.substring(hasScheme ? BEARER.length() : 0).strip();
