@@ -200,8 +200,9 @@ paths:
       description: |
         The `key` parameter is a prefix of at most 4,076 bytes, such as `queue/`. The new key is the prefix followed by the
         revision of this write, padded to 20 digits. Generated keys are therefore unique and sort in creation order. Returns 412
-        if a key with the generated name already exists.
+        if a key with the generated name already exists. A prefix that does not end with `/` needs `append`.
       parameters:
+        - $ref: '#/components/parameters/append'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
         - $ref: '#/components/parameters/timeout'
@@ -417,6 +418,7 @@ paths:
       description: Equivalent to `POST /v1/kv/{key}`. Use this form for prefixes that path normalization would change.
       parameters:
         - $ref: '#/components/parameters/keyInQueryRequired'
+        - $ref: '#/components/parameters/append'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
         - $ref: '#/components/parameters/timeout'
@@ -1113,7 +1115,7 @@ paths:
       tags: [cluster]
       summary: Remove a member
       description: |
-        Fails with 409 `quorum_at_risk` if too few of the remaining voters are reachable to form a quorum. If the leader itself
+        Fails with 409 `quorum_at_risk` unless a majority of the remaining voters responds after the request. If the leader itself
         is removed, it transfers leadership after the change is committed.
       parameters:
         - $ref: '#/components/parameters/memberId'
@@ -2199,6 +2201,14 @@ components:
       in: query
       description: Selects a single key instead of a range.
       schema: {type: string}
+    append:
+      name: append
+      in: query
+      description: |
+        Confirms an append to a prefix that does not end with `/`. Without it, the request returns 400, because it may be a
+        mistyped `PUT`. A `writeId` also confirms it, as does an `Idempotency-Key` with no content type or `application/octet-stream`.
+      allowEmptyValue: true
+      schema: {type: boolean}
     keyInQueryRequired:
       name: key
       in: query
