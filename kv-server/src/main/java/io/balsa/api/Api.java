@@ -124,7 +124,7 @@ public record Api(
                 new WatchService(responses, watches, authorizer),
                 new LimitService(store),
                 new AccessService(gateway, authorizer),
-                new BackupService(gateway, backups, cluster::id, metrics.snapshots()),
+                new BackupService(gateway, backups, cluster::id, cluster.currentUuid(), metrics.snapshots()),
                 new MetricsService(metrics),
                 new OpenApiService(),
                 new UiService());

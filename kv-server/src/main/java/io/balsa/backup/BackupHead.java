@@ -20,13 +20,15 @@ import java.util.Optional;
  * The header of a backup: its first line, in JSON.
  *
  * @param cluster the cluster from which the backup was taken
+ * @param clusterUuid that cluster's UUID, or an empty string if it is unknown, as in backups of 0.9.0 and earlier
  * @param index the index of the last log entry that the backup includes
  * @param time the time of the backup, on the clock of the server that produced it
  * @param dataVersion the command version that the data requires. Each has its own format number, so that a release
  *     rejects a backup whose records it would misread or stop maintaining
  * @param isLastResort whether the server had lost its files and had no leader, so that acknowledged writes may be missing
  */
-public record BackupHead(String cluster, long index, Instant time, int dataVersion, boolean isLastResort) {
+public record BackupHead(
+        String cluster, String clusterUuid, long index, Instant time, int dataVersion, boolean isLastResort) {
     /** The data version of each format, starting with format 1. */
     private static final List<Integer> DATA_VERSIONS = List.of(5, 6, 7, 8);
 
@@ -52,6 +54,9 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
             json.writeStringField("balsa", "backup");
             json.writeNumberField("format", DATA_VERSIONS.indexOf(dataVersion) + 1);
             json.writeStringField("cluster", cluster);
+            if (!clusterUuid.isEmpty()) {
+                json.writeStringField("clusterUuid", clusterUuid);
+            }
             json.writeNumberField("index", index);
             json.writeStringField("time", time.truncatedTo(ChronoUnit.SECONDS).toString());
             if (isLastResort) {
@@ -102,6 +107,7 @@ public record BackupHead(String cluster, long index, Instant time, int dataVersi
             }
             return new BackupHead(
                     fields.getOrDefault("cluster", ""),
+                    fields.getOrDefault("clusterUuid", ""),
                     index,
                     Instant.parse(fields.getOrDefault("time", "")),
                     DATA_VERSIONS.get(Integer.parseInt(format) - 1),

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  *
  * @param node this server's node, wrapped so that it forwards writes to the leader
  * @param clusterId returns the cluster's ID, which a joining server learns only after its start
+ * @param clusterUuid returns the cluster's UUID, or an empty string if it is unknown
  * @param isRemoved returns whether this server is no longer a member
  * @param lastTurnAgeMillis returns how long ago the Raft thread finished its last turn
  * @param watches the server's watches
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
 public record Backend(
         Node node,
         Supplier<String> clusterId,
+        Supplier<String> clusterUuid,
         BooleanSupplier isRemoved,
         LongSupplier lastTurnAgeMillis,
         Watches watches,

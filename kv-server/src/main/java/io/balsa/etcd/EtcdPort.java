@@ -86,7 +86,12 @@ public final class EtcdPort {
                 new MaintenanceService(gateway, backend.store(), backend.transfer()),
                 new ProbeService(gateway, backend.store(), backend.lastTurnAgeMillis()),
                 new SnapshotService(
-                        gateway, backend.backups(), backend.clusterId(), budgets.memory(), metrics.snapshots()),
+                        gateway,
+                        backend.backups(),
+                        backend.clusterId(),
+                        backend.clusterUuid(),
+                        budgets.memory(),
+                        metrics.snapshots()),
                 new HashService(gateway, largeReads),
                 new MetricsService(gateway, metrics, counts),
                 new AuthService(gateway, passwords, sessions, budgets),

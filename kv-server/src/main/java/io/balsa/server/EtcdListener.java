@@ -60,6 +60,7 @@ final class EtcdListener {
         Backend backend = new Backend(
                 shared.forwardingNode(),
                 shared.cluster()::id,
+                shared.cluster().currentUuid(),
                 () -> shared.cluster().removedBy().get() != null,
                 shared.lastTurnAgeMillis(),
                 shared.watches(),

@@ -35,13 +35,20 @@ public final class BackupService implements Service {
     private final Responses responses;
     private final Backups backups;
     private final Supplier<String> clusterId;
+    private final Supplier<String> clusterUuid;
     private final SnapshotMeters meters;
 
-    public BackupService(NodeGateway gateway, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
+    public BackupService(
+            NodeGateway gateway,
+            Backups backups,
+            Supplier<String> clusterId,
+            Supplier<String> clusterUuid,
+            SnapshotMeters meters) {
         this.gateway = gateway;
         this.responses = gateway.responses;
         this.backups = backups;
         this.clusterId = clusterId;
+        this.clusterUuid = clusterUuid;
         this.meters = meters;
     }
 
@@ -111,7 +118,12 @@ public final class BackupService implements Service {
             if (!started) {
                 started = true;
                 stream.write(new BackupHead(
-                                clusterId.get(), reading.index(), Instant.now(), reading.dataVersion(), isLastResort)
+                                clusterId.get(),
+                                clusterUuid.get(),
+                                reading.index(),
+                                Instant.now(),
+                                reading.dataVersion(),
+                                isLastResort)
                         .line());
             }
             if (!readInFlight) {

@@ -55,7 +55,8 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "COUNT",
-            description = "After a successful backup, delete all but the newest COUNT backups in the directory.")
+            description = "After a successful backup, delete all but the newest COUNT backups in the directory."
+                    + " The last backup of any other cluster is kept.")
     private @Nullable Integer keep;
 
     @Override
@@ -68,7 +69,8 @@ public final class BackupCommand extends ClientCommand {
             BackupDirectory backups = new BackupDirectory(file);
             Path next = backups.next(Instant.now());
             Integer count = keep;
-            return write(client, next, next.toString(), () -> count == null ? 0 : backups.keep(count, next));
+            return write(
+                    client, next, next.toString(), () -> count == null ? 0 : backups.keep(count, next, this::report));
         }
         if (keep != null) {
             throw new IllegalArgumentException("--keep needs a directory, but " + name + " is not a directory");

@@ -32,14 +32,21 @@ public final class SnapshotService implements Service {
     private final EtcdNode node;
     private final Backups backups;
     private final Supplier<String> clusterId;
+    private final Supplier<String> clusterUuid;
     private final ResponseMemory memory;
     private final SnapshotMeters meters;
 
     public SnapshotService(
-            EtcdNode node, Backups backups, Supplier<String> clusterId, ResponseMemory memory, SnapshotMeters meters) {
+            EtcdNode node,
+            Backups backups,
+            Supplier<String> clusterId,
+            Supplier<String> clusterUuid,
+            ResponseMemory memory,
+            SnapshotMeters meters) {
         this.node = node;
         this.backups = backups;
         this.clusterId = clusterId;
+        this.clusterUuid = clusterUuid;
         this.memory = memory;
         this.meters = meters;
     }
@@ -111,7 +118,9 @@ public final class SnapshotService implements Service {
                 long index = backup.index();
                 call.auditTarget(() -> "all data at index " + index);
                 call.onWritable(this::readIfWritable);
-                send(append(new BackupHead(clusterId.get(), index, Instant.now(), backup.dataVersion(), false).line()));
+                send(append(new BackupHead(
+                                clusterId.get(), clusterUuid.get(), index, Instant.now(), backup.dataVersion(), false)
+                        .line()));
                 readIfWritable();
             }
         }

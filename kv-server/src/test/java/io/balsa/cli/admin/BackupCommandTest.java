@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,10 @@ final class BackupCommandTest {
     }
 
     private static byte[] backup(long index, boolean isLastResort) throws IOException {
+        return backup("", index, isLastResort);
+    }
+
+    private static byte[] backup(String uuid, long index, boolean isLastResort) throws IOException {
         SnapshotEncoder encoder = new SnapshotEncoder(
                 new SnapshotEncoder.Source() {
                     @Override
@@ -55,7 +60,7 @@ final class BackupCommandTest {
                 1_000);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.write(new BackupHead("test", index, Instant.EPOCH, 5, isLastResort)
+        out.write(new BackupHead("test", uuid, index, Instant.EPOCH, 5, isLastResort)
                 .line()
                 .array());
         ByteBuffer chunk = encoder.next();
@@ -133,6 +138,43 @@ final class BackupCommandTest {
                     .hasSize(4)
                     .startsWith("all.backup", "balsa-20200104T000000Z.backup", "balsa-20200105T000000Z.backup.part");
         }
+    }
+
+    @Test
+    void keepOptionRetainsTheLastBackupOfEachOtherCluster() throws IOException {
+        Files.write(day(1), backup("", 5, false));
+        Files.write(day(2), backup("", 6, false));
+        Files.write(day(3), backup("lost", 7, false));
+        Files.write(day(4), backup("lost", 8, false));
+        Files.write(day(5), backup("current", 9, false));
+        Files.writeString(day(6), "{\"balsa\":\"backup\",\"format\":99}\n");
+        terminal.respond(200, backup("current", INDEX, false));
+
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isZero();
+        assertThat(remainingDays()).containsExactly(2, 4, 6);
+        assertThat(terminal.err()).contains("kept " + day(4) + ", because it is the last backup of another cluster");
+    }
+
+    @Test
+    void fallingLogIndexSeparatesClustersWithoutAUuidInEveryLaterRun() throws IOException {
+        long[] indexes = {40, 50, 3, 30, 55};
+        for (int i = 0; i < indexes.length; i++) {
+            Files.write(day(i + 1), backup(indexes[i], false));
+        }
+        terminal.respond(200, backup());
+        for (int run = 0; run < 2; run++) {
+            assertThat(terminal.run("backup", directory.toString(), "--keep", "1", "--force"))
+                    .isZero();
+            assertThat(remainingDays()).containsExactly(2, 3);
+        }
+    }
+
+    private Path day(int day) {
+        return directory.resolve("balsa-2020010" + day + "T000000Z.backup");
+    }
+
+    private IntStream remainingDays() {
+        return IntStream.rangeClosed(1, 9).filter(day -> Files.exists(day(day)));
     }
 
     @Test

@@ -49,6 +49,7 @@ final class SnapshotServiceTest implements Backups {
                             new EtcdNode(node, () -> "cluster", new StoreSetup(node)),
                             this,
                             () -> "cluster",
+                            () -> "uuid",
                             new Budgets(HttpConfig.localhost(0).limits(), metrics).memory(),
                             metrics.snapshots())
                     .register(handlers);
