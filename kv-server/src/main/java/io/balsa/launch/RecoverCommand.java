@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +40,7 @@ import picocli.CommandLine.ParameterException;
                     + " new id, so servers of the old cluster cannot connect to it.",
             "The command uses the newest copy in the directory, even if that is damaged or quarantined."
                     + " It then works on a duplicate, and keeps the original.",
-            "Locks, leases and keys with a TTL are removed. The revision is"
+            "Locks, renewed leases and their keys are removed, but keys with their own TTL are kept. The revision is"
                     + " advanced so that no revision or fencing token is issued twice."
         },
         footer = {
@@ -128,17 +129,34 @@ public final class RecoverCommand extends OfflineCommand {
                 // Validate first, so that a dry run also reports a wrong clock or --min-revision.
                 long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
                 if (yes) {
+                    revisions.requireChoice(machine);
                     convert(store, machine, cluster, out);
                     return;
                 }
-                revisions.etcdAdvice(machine).ifPresent(out::println);
+                preview(store, out);
             }
+        } else {
+            out.println("A recovery removes all locks and renewed leases, including etcd's, and with them their keys."
+                    + " A dry run cannot count those in a damaged or quarantined copy.");
         }
         out.println("Recover the server whose newest copy has the highest term, then the highest entry."
                 + " If a term is unknown, compare only the entries.");
         out.println("Compare all surviving servers: even the last leader may lack acknowledged writes.");
-        out.println("Nothing was changed. Run again with --yes to create a new single-server cluster."
-                + " That removes locks, leases and keys with a TTL, and raises the revision.");
+        out.println("Nothing was changed. Run again with --yes to create a new single-server cluster,"
+                + " with a raised revision.");
+    }
+
+    /** Applies the log in memory, and reports what a recovery would do to the resulting state. */
+    private void preview(Store store, PrintWriter out) {
+        KvStateMachine machine = new KvStateMachine(
+                new OverlayState(store.state(), Runtime.getRuntime().maxMemory() / 4));
+        applyLog(store.log(), machine, () -> false);
+        out.println(SingleNodeCluster.describeRemoval("A recovery removes", machine.keysRemovedByReset()));
+        if (machine.lastApplied() < store.log().last().index()) {
+            out.println("That count is as of log entry " + machine.lastApplied()
+                    + ", because the later entries do not fit into memory.");
+        }
+        revisions.missingChoice(machine).ifPresent(choice -> out.println("Before you recover: " + choice + "."));
     }
 
     /** Lists the directory's stores, and returns the newest. */
@@ -168,23 +186,30 @@ public final class RecoverCommand extends OfflineCommand {
         Storage log = store.log();
         store.finishInstall();
         IncompleteMarker.RECOVER.set(directory.path());
-        applyLog(store, machine);
+        applyLog(log, machine, () -> {
+            store.checkpoint();
+            return true;
+        });
+        revisions.requireChoice(machine); // The log may have turned history on.
+        long removedKeys = machine.keysRemovedByReset();
         long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;
         cluster.convert(store, machine, revisions, firstRevision, term);
         IncompleteMarker.RECOVER.clear(directory.path());
         SingleNodeCluster.warnOfRevocations(err(), machine.access(), "this server's last log entry");
         revisions.report(out, firstRevision);
+        out.println(SingleNodeCluster.describeRemoval("The recovery removed", removedKeys));
         out.println("Keep the other servers' data and all quarantined stores until you have checked the new cluster.");
         cluster.printStartInstructions(out, directory.node(), dataDirectory);
     }
 
-    private static void applyLog(Store store, KvStateMachine machine) {
-        long last = store.log().last().index();
+    /** Applies the log until its end, or until the state is full and {@code makeRoom} returns false. */
+    private static void applyLog(Storage log, KvStateMachine machine, BooleanSupplier makeRoom) {
+        long last = log.last().index();
         while (machine.lastApplied() < last) {
-            for (LogEntry entry : store.log().read(machine.lastApplied() + 1, last, READ_BYTES)) {
-                if (!machine.storage().hasCapacity()) {
-                    store.checkpoint();
+            for (LogEntry entry : log.read(machine.lastApplied() + 1, last, READ_BYTES)) {
+                if (!machine.storage().hasCapacity() && !makeRoom.getAsBoolean()) {
+                    return;
                 }
                 if (entry.isNoOp()) {
                     machine.applyNoOp(entry.index());

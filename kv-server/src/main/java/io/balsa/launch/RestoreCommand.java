@@ -20,7 +20,6 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +35,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Restore a backup into a new data directory, creating a new single-server cluster.",
             "Users, roles and tokens are restored, including any that were revoked after"
-                    + " the backup. Locks, leases and keys with a TTL are not restored. The revision"
+                    + " the backup. Locks, renewed leases and their keys are not restored, but keys with their own TTL"
+                    + " are. The revision"
                     + " is advanced so that no revision or fencing token is issued twice."
         },
         footer = {
@@ -63,7 +63,9 @@ public final class RestoreCommand extends OfflineCommand {
                     + " Use - for standard input.")
     private String file = "";
 
-    @Option(names = "--check", description = "Verify the integrity of the backup without restoring it.")
+    @Option(
+            names = "--check",
+            description = "Verify the backup without restoring it, and count the keys that a restore would remove.")
     private boolean checkOnly;
 
     @Option(
@@ -105,6 +107,7 @@ public final class RestoreCommand extends OfflineCommand {
                             + backup.head().index() + ", as of "
                             + backup.head().time());
                     out.println(contents.describe());
+                    out.println(SingleNodeCluster.describeRemoval("A restore removes", contents.removedKeys()));
                     backup.head().warning().ifPresent(err()::println);
                 }
                 return 0;
@@ -124,7 +127,7 @@ public final class RestoreCommand extends OfflineCommand {
         NodeId node = SingleNodeCluster.parseId(id, spec);
         SingleNodeCluster cluster;
         long firstRevision;
-        Optional<String> advice;
+        long removedKeys;
         try (BackupReader backup = source.open(streams)) {
             BackupHead head = backup.head();
             head.warning().ifPresent(err()::println);
@@ -135,7 +138,8 @@ public final class RestoreCommand extends OfflineCommand {
                     fill(store, backup);
                     KvStateMachine machine = new KvStateMachine(store.state());
                     firstRevision = revisions.firstRevision(machine.revision(), head.time(), Instant.now());
-                    advice = revisions.etcdAdvice(machine);
+                    revisions.requireChoice(machine);
+                    removedKeys = machine.keysRemovedByReset();
                     cluster.convert(store, machine, revisions, firstRevision, TERM);
                     access = machine.access();
                 }
@@ -144,7 +148,7 @@ public final class RestoreCommand extends OfflineCommand {
             SingleNodeCluster.warnOfRevocations(err(), access, "the backup (" + head.time() + ")");
         }
         revisions.report(out, firstRevision);
-        advice.ifPresent(out::println);
+        out.println(SingleNodeCluster.describeRemoval("The restore removed", removedKeys));
         ServiceUserCheck.ownerWarning(dataDirectory).ifPresent(err()::println);
         cluster.printStartInstructions(out, node, dataDirectory);
     }

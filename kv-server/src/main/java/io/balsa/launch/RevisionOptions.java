@@ -67,6 +67,12 @@ final class RevisionOptions {
                     + " second, and was never restored or recovered without this option.")
     private boolean keepsShort;
 
+    @Option(
+            names = "--long-revisions",
+            description = "Use revisions of 16 digits, which cannot be undone. This is the default, unless history is"
+                    + " on: the cluster may then serve etcd clients, and needs this option or --short-revisions.")
+    private boolean allowsLong;
+
     /**
      * Returns the first revision, or throws {@link ParameterException} if no safe one is known.
      *
@@ -74,6 +80,9 @@ final class RevisionOptions {
      * @param written when the data was written, or any time before
      */
     long firstRevision(long stored, Instant written, Instant now) {
+        if (keepsShort && allowsLong) {
+            throw usage("--short-revisions and --long-revisions cannot be combined");
+        }
         long clock = clock(now);
         long max = keepsShort ? FIRST_SHORT_REVISION_MAX : Math.max(FIRST_REVISION_MAX, stored + HEADROOM);
         if (keepsShort && stored >= max) {
@@ -99,8 +108,7 @@ final class RevisionOptions {
 
     /** Explains what the first revision means for clients and for the next recovery. */
     void report(PrintWriter out, long firstRevision) {
-        out.println("Revisions and fencing tokens continue above " + firstRevision
-                + ". Locks, leases and keys with a TTL were removed.");
+        out.println("Revisions and fencing tokens continue above " + firstRevision + ".");
         if (keepsShort) {
             out.println(
                     "They exceed all earlier ones only if the cluster averaged fewer than 100,000 revisions per second,"
@@ -113,16 +121,24 @@ final class RevisionOptions {
     }
 
     /**
-     * Suggests {@code --short-revisions} if the old cluster may have served etcd clients and its revisions are still
-     * small enough for that option. Enabled history is taken as a sign of etcd clients, because the etcd port turns it
-     * on.
+     * Describes the choice that the user must still make if the old cluster may have served etcd clients, and its
+     * revisions can stay short. The etcd port leaves no other trace in the data than turning history on.
      */
-    Optional<String> etcdAdvice(KvStateMachine old) {
-        return keepsShort || !old.history().status().enabled() || old.revision() >= FIRST_SHORT_REVISION_MAX
+    Optional<String> missingChoice(KvStateMachine old) {
+        long lowest = Math.max(old.revision(), minimum == null ? 0 : minimum);
+        return keepsShort || allowsLong || !old.history().isEnabled() || lowest >= FIRST_SHORT_REVISION_MAX
                 ? Optional.empty()
                 : Optional.of(
-                        "Note: by default, new revisions have 16 digits. If this cluster serves etcd clients that print only 14, such as"
-                                + " APISIX, their watches will miss changes. For those, create the new cluster with --short-revisions. If you have already restored without it, empty the data directory first.");
+                        "history is on, so this cluster may serve etcd clients. Add --short-revisions if one of them"
+                                + " prints only 14 digits of a revision, as APISIX does: its watches would miss changes."
+                                + " Otherwise, add --long-revisions");
+    }
+
+    /** Throws {@link ParameterException} if there is a {@link #missingChoice}. */
+    void requireChoice(KvStateMachine old) {
+        missingChoice(old).ifPresent(choice -> {
+            throw usage(choice);
+        });
     }
 
     /**

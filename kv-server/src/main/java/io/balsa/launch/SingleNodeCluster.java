@@ -1,5 +1,6 @@
 package io.balsa.launch;
 
+import io.balsa.cli.plan.Values;
 import io.balsa.kv.Access;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
@@ -98,6 +99,12 @@ record SingleNodeCluster(String id, String raft) {
         Membership alone = new Membership(0, id, commandVersion, List.of(self))
                 .withClusterUuid(UUID.randomUUID().toString());
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
+    }
+
+    /** Describes the effect of a conversion on leases. {@code verb} is the subject with a form of "remove". */
+    static String describeRemoval(String verb, long keys) {
+        return verb + " all locks and renewed leases, including etcd's, and with them " + Values.count(keys, "key")
+                + ". Keys with their own TTL are kept.";
     }
 
     /**

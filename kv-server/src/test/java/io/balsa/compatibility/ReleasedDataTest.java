@@ -65,9 +65,14 @@ final class ReleasedDataTest {
         // 3fc103a added a constant to the backup's revision. A minimum ahead of the clock makes today's predictable
         // too.
         String revision = Releases.RESTORED_REVISION;
-        Path expected = Files.writeString(
-                work.resolve("restored.http"),
-                Files.readString(folder.resolve("restored.http")).replace("1000000000025", revision));
+        String recorded = Files.readString(folder.resolve("restored.http")).replace("1000000000025", revision);
+        // Releases up to 0.9.0 removed the key with a TTL. Keeping it takes two revisions.
+        if (recorded.contains("app/leased") && !recorded.contains("app/expiring")) {
+            String next = "},{\"key\":\"app/fenced\"";
+            recorded = recorded.replace(next, "},{\"key\":\"app/expiring\",\"value\":\"x\"" + next);
+            revision = Long.toString(Long.parseLong(revision) - 2);
+        }
+        Path expected = Files.writeString(work.resolve("restored.http"), recorded);
         ServerProcess server = new Build("today", ServerProcess.java())
                 .restore(folder.resolve("all.backup"), work, "--min-revision=" + revision);
         assertThat(missing(Exchange.read(expected), server, true)).isEmpty();

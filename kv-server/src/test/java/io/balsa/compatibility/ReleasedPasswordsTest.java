@@ -45,7 +45,11 @@ final class ReleasedPasswordsTest {
     void passwordInABackupIsAccepted(String commit) throws Exception {
         int port = Ports.free();
         assertLogin(
-                today.restore(Releases.folder(commit).resolve("all.backup"), work, List.of("--etcd-port=" + port)),
+                today.restore(
+                        Releases.folder(commit).resolve("all.backup"),
+                        work,
+                        List.of("--etcd-port=" + port),
+                        "--long-revisions"),
                 port);
     }
 

@@ -284,7 +284,7 @@ final class EtcdWithOtherFeaturesTest {
         }
         int port = Ports.free();
         try (LocalNode node = new LocalNode(directory.resolve("new"), "n1")) {
-            String[] restore = {backup, "--data-dir=" + node.data, "--raft=" + node.raft};
+            String[] restore = {backup, "--data-dir=" + node.data, "--raft=" + node.raft, "--long-revisions"};
             assertThat(LocalNode.run(Balsa.forSingleCommand(new RestoreCommand()), restore)
                             .exit())
                     .isZero();

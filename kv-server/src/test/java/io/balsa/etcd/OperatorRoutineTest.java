@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.balsa.backup.BackupReader;
 import io.balsa.cli.Balsa;
 import io.balsa.etcd.proto.HashKVRequest;
 import io.balsa.etcd.proto.KeyValue;
@@ -90,13 +91,14 @@ final class OperatorRoutineTest {
         byte[] bytes = snapshot(client);
         Path file = Files.write(directory.resolve("snapshot.db"), bytes);
         assertThat(restore(file, "--check").output()).contains("is valid");
+        assertThat(BackupReader.headOf(file).clusterUuid()).isNotEmpty();
         assertThat(cluster.peer(0).metric("balsa_backup_last_timestamp_seconds"))
                 .isPositive();
 
         try (LocalNode node = new LocalNode(directory, "n1")) {
-            assertThat(restore(file, "--data-dir=" + directory.resolve("default"), "--raft=" + node.raft)
-                            .output())
-                    .contains("--short-revisions");
+            LocalNode.Run undecided = restore(file, "--data-dir=" + node.data, "--raft=" + node.raft);
+            assertThat(undecided.exit()).isEqualTo(2);
+            assertThat(undecided.output()).contains("--short-revisions");
             LocalNode.Run run = restore(
                     file,
                     "--data-dir=" + node.data,

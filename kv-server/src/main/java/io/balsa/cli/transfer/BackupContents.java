@@ -5,8 +5,11 @@ import io.balsa.cli.plan.Values;
 import io.balsa.kv.Key;
 import io.balsa.kv.machine.StateRecords;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies a backup and counts its keys. Older backups include obsolete changes, so counting requires sorting. */
@@ -17,6 +20,9 @@ public final class BackupContents {
     private long revision;
     private long keys;
     private @Nullable Entry previous;
+
+    /** The number of keys that a restore removes, for each lease that has such keys. */
+    private final Map<ByteBuffer, Integer> removedKeys = new HashMap<>();
 
     /** Why the keys could not be sorted. A lack of temporary space must not fail the verification. */
     private @Nullable IOException sortFailure;
@@ -43,6 +49,11 @@ public final class BackupContents {
         return records;
     }
 
+    /** Returns the number of keys that a restore removes with their leases. */
+    public long removedKeys() {
+        return removedKeys.values().stream().mapToLong(Integer::longValue).sum();
+    }
+
     /** Returns the number of keys and the revision as a sentence. */
     public String describe() {
         return sortFailure == null
@@ -53,6 +64,10 @@ public final class BackupContents {
     private void collect(ExternalSort changes, byte[] recordKey, byte @Nullable [] record) {
         if (record != null) {
             revision = StateRecords.revision(recordKey, record).orElse(revision);
+        }
+        if (StateRecords.isLease(recordKey)) {
+            int removed = record == null ? 0 : StateRecords.keysRemovedByRestore(recordKey, record);
+            removedKeys.compute(ByteBuffer.wrap(recordKey), (lease, earlier) -> removed == 0 ? null : removed);
         }
         Key key = StateRecords.key(recordKey);
         if (key != null && sortFailure == null) {

@@ -1,7 +1,7 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.State;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Removes any number of records in bounded memory, for a restore or recovery. The state can be flushed only between log
@@ -25,21 +25,27 @@ final class BulkRemoval {
     }
 
     void removeAll(byte[] start, byte[] end) {
-        removeIf(start, end, record -> true);
+        removeIf(start, end, (key, record) -> true);
     }
 
-    void removeIf(byte[] start, byte[] end, Predicate<byte[]> matchesRecord) {
+    /** Removes the records of a range whose key and content match. */
+    void removeIf(byte[] start, byte[] end, BiPredicate<byte[], byte[]> matches) {
         for (byte[] key : RecordKeys.between(state, start, end)) {
             byte[] record = records.get(key);
-            if (record != null && matchesRecord.test(record)) {
+            if (record != null && matches.test(key, record)) {
                 records.remove(key, record);
-                sliceBytes += key.length + OVERHEAD_BYTES;
+                changed(key.length);
             }
-            if (sliceBytes >= SLICE_BYTES) {
-                sliceBytes = 0;
-                records.applied(state.lastApplied() + 1);
-                flush.run();
-            }
+        }
+    }
+
+    /** Adds a complete change to the current slice, and flushes the slice if it is full. */
+    void changed(int bytes) {
+        sliceBytes += bytes + OVERHEAD_BYTES;
+        if (sliceBytes >= SLICE_BYTES) {
+            sliceBytes = 0;
+            records.applied(state.lastApplied() + 1);
+            flush.run();
         }
     }
 }

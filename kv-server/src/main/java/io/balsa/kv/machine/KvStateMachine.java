@@ -282,27 +282,29 @@ public final class KvStateMachine {
     public record RecordedMembership(long index, ByteBuffer command) {}
 
     /**
-     * Turns a restored or recovered state into that of a new cluster, as one or more log entries. Removes all leases,
-     * locks and leased keys, because their holders may have changed in log entries that were lost. Clears the recorded
-     * history, which would not show these removals. After a crash, the state is usable only for repeating this call.
+     * Turns a restored or recovered state into that of a new cluster, as one or more log entries. Ends all locks and
+     * leases, but keeps the keys that were written with a TTL; see {@link LeaseReset}. Clears the recorded history, which
+     * would not show these changes. After a crash, the state is usable only for repeating this call.
      *
-     * @param firstRevision the new cluster's first revision, greater than any that the old cluster can have issued
+     * @param firstRevision the new cluster's first revision, greater than any that the old cluster can have issued. The
+     *     keys with a TTL take further revisions
      * @param followsGap whether the old cluster cannot have issued {@code firstRevision - 1} either. No watch from the
      *     old cluster can then resume at {@code firstRevision}, so it is safe to let watches start there
      * @param flush makes the applied entries durable, so that they no longer occupy memory
      */
     public void resetForNewCluster(long firstRevision, boolean followsGap, Runnable flush) {
         BulkRemoval removal = new BulkRemoval(state, records, flush);
-        removal.removeIf(Tables.keysFrom(new byte[0]), Tables.keysTo(null), record -> Tables.lease(record) != 0);
-        removal.removeAll(Tables.leasesFrom(), Tables.locksTo(null));
-        removal.removeAll(Tables.longKeyBytesFrom(), Tables.longKeyBytesTo());
+        long revisionGap = new LeaseReset(state, records, leaseTable, removal).run(firstRevision) - revision.last();
         history.removeChanges(removal);
-        records.put(Tables.LEASE_TIME, Tables.numbers(leaseTable.now(), 0));
-        long revisionGap = firstRevision - revision.last();
         revision.skip(revisionGap);
         history.clear(followsGap && revisionGap > 1);
         records.applied(lastApplied() + 1);
         reload();
+    }
+
+    /** Returns the number of keys that {@link #resetForNewCluster} would remove with their leases. */
+    public long keysRemovedByReset() {
+        return LeaseReset.removedKeys(state);
     }
 
     public void applyNoOp(long index) {

@@ -221,6 +221,13 @@ final class LeaseTable {
         }
     }
 
+    /** Corrects the number of leases after their records were removed directly. */
+    void recount() {
+        count = 0;
+        state.scanHeads(Tables.leasesFrom(), Tables.leasesTo(), false, 0, (key, none) -> ++count > 0);
+        writeTime();
+    }
+
     private void writeTime() {
         records.put(Tables.LEASE_TIME, Tables.numbers(now, count));
     }

@@ -25,6 +25,16 @@ public final class StateRecords {
         return Tables.keyValue(key, record, true);
     }
 
+    /** Returns whether a state record's key is that of a lease. */
+    public static boolean isLease(byte[] recordKey) {
+        return recordKey[0] == Tables.leasesFrom()[0];
+    }
+
+    /** Returns the number of keys that a restore removes with the lease in this state record. */
+    public static int keysRemovedByRestore(byte[] recordKey, byte[] record) {
+        return LeaseReset.removedKeys(StoredLease.read(Tables.number(recordKey, 1), record));
+    }
+
     /** Returns the store's revision if this is the state record that holds it, and otherwise empty. */
     public static OptionalLong revision(byte[] recordKey, byte[] record) {
         return Arrays.equals(recordKey, Tables.REVISION)

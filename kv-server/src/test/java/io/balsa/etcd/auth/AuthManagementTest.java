@@ -409,7 +409,8 @@ final class AuthManagementTest {
                     file.toString(),
                     "--data-dir=" + node.data,
                     "--raft=" + node.raft,
-                    "--new-cluster-id=restored");
+                    "--new-cluster-id=restored",
+                    "--long-revisions");
             assertThat(run.exit()).as(run.output()).isZero();
             // The etcd port has turned history on, which needs a higher version than passwords do.
             node.startUntilLogged("commands of version " + CommandVersions.HISTORY_OVERHEAD);

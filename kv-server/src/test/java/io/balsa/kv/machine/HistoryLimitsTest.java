@@ -466,8 +466,10 @@ class HistoryLimitsTest {
         assertThat(machine.history().status().bytes()).isZero();
         assertThat(storedBytes()).isZero();
         assertThat(machine.dataVersion()).isEqualTo(8);
-        assertThat(machine.query(new Query.Count(ALL, 10))).isEqualTo(new QueryResult.Count(100_000, 1, false));
-        assertThat(flushed).hasSize(4).allSatisfy(crashed -> {
+        int keys = 1 + 2 * keysPerSlice;
+        assertThat(machine.query(new Query.Count(ALL, 10_000)))
+                .isEqualTo(new QueryResult.Count(100_000 + keys, keys, false));
+        assertThat(flushed).hasSize(6).allSatisfy(crashed -> {
             KvStateMachine repeated = new KvStateMachine(crashed);
             repeated.resetForNewCluster(100_000, true, () -> {});
             assertThat(repeated.stateHash()).isEqualTo(StateHash.of(state));

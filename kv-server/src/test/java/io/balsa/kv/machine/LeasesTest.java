@@ -172,6 +172,31 @@ class LeasesTest {
         assertThat(state.get(Tables.longKeyBytesRecord(lease))).isNull();
     }
 
+    @Test
+    void restoreKeepsTheRemainingTtlOfKeysButLetsNoFormerHolderRenewThem() {
+        long own = ((Outcome.Written) apply(new Command.WithLease(0, 10_000, put(KEY)))).revision();
+        String attached = longKey(own, 1);
+        put(attached, own);
+        put("renewed", grant(60_000));
+        apply(new LeaseCommand.GrantEtcd(101, 60_000));
+        put("etcd", 101);
+        pass(6_000);
+        assertThat(machine.keysRemovedByReset()).isEqualTo(2);
+
+        machine.resetForNewCluster(100, false, () -> {});
+        assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
+        assertThat(find("renewed")).isNull();
+        assertThat(find("etcd")).isNull();
+        assertThat(List.of(leaseOf("k"), leaseOf(attached))).containsOnly(101L);
+        assertThat(apply(new LeaseCommand.KeepAlive(own, 0))).isEqualTo(new Outcome.LeaseNotFound(102, own));
+        assertThat(state.get(Tables.longKeyBytesRecord(own))).isNull();
+
+        assertThat(pass(4_000)).isEqualTo(new Outcome.Ended(102, 0, 0));
+        assertThat(pass(10)).isEqualTo(new Outcome.Ended(103, 1, 2));
+        assertThat(machine.millisToNextExpiry()).isEqualTo(Long.MAX_VALUE);
+        assertThat(state.get(Tables.longKeyBytesRecord(101))).isNull();
+    }
+
     @CanIgnoreReturnValue
     private int attachLongKeys(long lease) {
         int fitting = LeaseCommand.LONG_KEY_BYTES_MAX / Key.BYTES_MAX;

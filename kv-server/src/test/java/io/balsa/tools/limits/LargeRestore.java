@@ -36,10 +36,22 @@ public final class LargeRestore {
         String raft = "--raft=127.0.0.1:" + arguments[1];
         check(
                 "restore",
-                run(launcher, "restore", backup.toString(), "--data-dir=" + directory.resolve("restored"), raft));
+                run(
+                        launcher,
+                        "restore",
+                        backup.toString(),
+                        "--data-dir=" + directory.resolve("restored"),
+                        raft,
+                        "--long-revisions"));
         check(
                 "recover",
-                run(launcher, "recover", "--data-dir=" + cluster.directory(1).resolve("data"), raft, "--yes"));
+                run(
+                        launcher,
+                        "recover",
+                        "--data-dir=" + cluster.directory(1).resolve("data"),
+                        raft,
+                        "--yes",
+                        "--long-revisions"));
     }
 
     private static void fill(LocalCluster cluster, BalsaClient client) throws IOException, InterruptedException {
