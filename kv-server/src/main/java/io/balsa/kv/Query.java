@@ -369,6 +369,22 @@ public sealed interface Query {
         }
     }
 
+    /**
+     * Predicts whether a range delete or a transaction would change too much for history, and thereby discard it. Needs
+     * the permissions of that command. The result is a {@link QueryResult.DiscardsHistory}.
+     */
+    record DiscardsHistory(Command command) implements Query {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onDiscardsHistory(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return true;
+        }
+    }
+
     /** A visitor with one method per kind of query. */
     interface Handler<R> {
         R onGet(Get get);
@@ -408,5 +424,7 @@ public sealed interface Query {
         R onAccess(AccessSnapshot query);
 
         R onEarlierAttempt(EarlierAttempt query);
+
+        R onDiscardsHistory(DiscardsHistory query);
     }
 }

@@ -200,4 +200,6 @@ public sealed interface QueryResult {
 
     /** The result of {@link Query.EarlierAttempt}. */
     record EarlierAttempt(long revision, IdempotencyLookup lookup) implements QueryResult {}
+
+    record DiscardsHistory(long revision, boolean discards) implements QueryResult {}
 }

@@ -9,6 +9,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.HistoryCost;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -51,12 +52,35 @@ public final class NodeGateway {
         Command fenced = FencingTokens.guard(exchange, command);
         Command keyed = id == null ? fenced : new Command.Idempotent(IdempotencyKeys.parse(id), fenced);
         ByteBuffer encoded = CommandCodec.encode(WriteIds.attach(WriteIds.of(exchange.parameters()), keyed));
-        exchange.delegate();
         if (exchange.wantsForwarding() || command.isBulk()) {
             exchange.pausePipeline(); // A pipelined write could overtake this one.
         }
         long since = id == null ? WriteRequest.NO_SINCE : exchange.head().idempotencySince();
-        target.write(new WriteRequest(encoded, since, timeoutMillis), responder);
+        WriteRequest request = new WriteRequest(encoded, since, timeoutMillis);
+        exchange.delegate();
+        if (HistoryCost.mayExceedLimit(command)
+                && node.status().state().history().enabled()) {
+            unlessItDiscardsHistory(exchange, command, () -> target.write(request, responder));
+        } else {
+            target.write(request, responder);
+        }
+    }
+
+    /**
+     * Rejects a command that would discard the history of all keys. The state machine cannot, because old logs must replay
+     * to the same state. The check therefore misses what is written between it and the command.
+     */
+    private void unlessItDiscardsHistory(Exchange exchange, Command command, Runnable write) {
+        // The leader has applied the writes that it has acknowledged, so it needs no further round trip.
+        Consistency consistency = node.status().isLeader() ? Consistency.STALE : Consistency.LINEARIZABLE;
+        readFirst(exchange, new Query.DiscardsHistory(command), consistency, served -> {
+            if (((QueryResult.DiscardsHistory) served.result()).discards()) {
+                responses.raftHeaders(exchange, served.leader(), served.term());
+                exchange.response().send(Problems.discardsHistory(HistoryCost.BYTES_MAX));
+            } else {
+                write.run();
+            }
+        });
     }
 
     /** Submits a query with the request's consistency and timeout. {@code sink} receives its result, unless an error response was sent. */

@@ -137,6 +137,15 @@ public final class Problems {
                 .with("limit", limit);
     }
 
+    static Problem discardsHistory(long limit) {
+        return Problem.of(
+                        Problem.TOO_LARGE,
+                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which would discard the"
+                                + " history of all keys; nothing was changed; split it into smaller requests, or first"
+                                + " discard the history with 'balsa history off'")
+                .with("limit", limit);
+    }
+
     public static Problem batchFull(int limit) {
         return Problem.of(
                         BATCH_FULL,

@@ -8,6 +8,7 @@ import io.balsa.client.Key;
 import io.balsa.client.KeyCount;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnOperation;
 import io.balsa.client.TxnResult;
@@ -17,7 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** {@code balsa del --non-atomic}: lists the keys with a prefix, and deletes them in order, in many transactions. */
-final class BatchedDelete {
+public final class BatchedDelete {
     /** The servers' {@code txnEntries} limit. */
     private static final int KEYS_MAX = 128;
 
@@ -34,7 +35,7 @@ final class BatchedDelete {
     private final PrintWriter err;
     private long deleted;
 
-    BatchedDelete(BalsaClient client, List<CallOption> writeOptions, PrintWriter err) {
+    public BatchedDelete(BalsaClient client, List<CallOption> writeOptions, PrintWriter err) {
         this.client = client;
         this.writeOptions = writeOptions.toArray(CallOption[]::new);
         this.err = err;
@@ -45,7 +46,7 @@ final class BatchedDelete {
         return deleted;
     }
 
-    void run(Key prefix) {
+    public void run(Key prefix) {
         ListQuery query = ListQuery.prefix(prefix).withoutValues();
         // Stop at the key that is now the last, so that clients that keep appending cannot prolong the command.
         List<KeyValue> last =
@@ -62,15 +63,28 @@ final class BatchedDelete {
         for (List<TxnOperation> batch = nextBatch(entries, last.get(0).key());
                 !batch.isEmpty();
                 batch = nextBatch(entries, last.get(0).key())) {
-            TxnResult result = client.commit(Txn.when().then(batch.toArray(TxnOperation[]::new)), writeOptions);
-            for (int i = 0; i < batch.size(); i++) {
-                deleted += result.deleted(i) ? 1 : 0;
-            }
+            commit(batch);
             if (total.capped() || deleted >= total.keys()) {
                 progress.update("keys deleted", deleted);
             } else {
                 progress.update("keys deleted", deleted, total.keys());
             }
+        }
+    }
+
+    /** Deletes a batch, in halves if its values are too large for the history. A listing does not show their size. */
+    private void commit(List<TxnOperation> batch) {
+        try {
+            TxnResult result = client.commit(Txn.when().then(batch.toArray(TxnOperation[]::new)), writeOptions);
+            for (int i = 0; i < batch.size(); i++) {
+                deleted += result.deleted(i) ? 1 : 0;
+            }
+        } catch (NotAppliedException rejected) {
+            if (!rejected.code().equals("too_large") || batch.size() == 1) {
+                throw rejected;
+            }
+            commit(batch.subList(0, batch.size() / 2));
+            commit(batch.subList(batch.size() / 2, batch.size()));
         }
     }
 

@@ -1,10 +1,13 @@
 package io.balsa.cli.keys;
 
 import io.balsa.cli.support.ClusterCommand;
+import io.balsa.cli.support.CommandText;
+import io.balsa.cli.support.Confirmation;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
@@ -15,11 +18,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code balsa del}. */
 @Command(
@@ -36,7 +41,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class DelCommand extends ClusterCommand {
     /** The servers' {@code keyBytes} limit. A longer prefix is also rejected as too large. */
-    private static final int KEY_BYTES_MAX = 4_096;
+    static final int KEY_BYTES_MAX = 4_096;
+
+    @ParentCommand
+    private @Nullable StandardStreams streams;
 
     @Mixin
     private final FenceOptions fence = new FenceOptions();
@@ -47,12 +55,13 @@ public final class DelCommand extends ClusterCommand {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Delete all keys with this prefix atomically, if there are at most 10,000.")
+            description = "Delete all keys with this prefix atomically, if there are at most 10,000."
+                    + " With history on, they can have at most 16 MiB. On a terminal, asks for confirmation.")
     private @Nullable String prefix;
 
     @Option(
             names = "--non-atomic",
-            description = "If the prefix has too many keys for one request, delete them in several transactions,"
+            description = "If the prefix is too large for one request, delete its keys in several transactions,"
                     + " and show the progress. Keys that are written meanwhile may remain. Needs the read permission.")
     private boolean nonAtomic;
 
@@ -66,6 +75,12 @@ public final class DelCommand extends ClusterCommand {
 
     @Option(names = "--dry-run", description = "List the keys that would be deleted, without deleting them.")
     private boolean dryRun;
+
+    @Option(
+            names = "--yes",
+            description = "Do not ask for confirmation. Without a terminal, required for an ambiguous prefix, such as"
+                    + " config/web if there is a key in config/webhooks/.")
+    private boolean yes;
 
     @Override
     public Integer call() throws IOException {
@@ -82,6 +97,9 @@ public final class DelCommand extends ClusterCommand {
             throw new IllegalArgumentException("--non-atomic requires --prefix");
         }
         try (BalsaClient client = options.open()) {
+            if (prefix != null && !yes && !dryRun && !confirm(new PrefixScope(client, prefix))) {
+                return ExitCodes.NOT_APPLIED;
+            }
             if (dryRun) {
                 DeletePreview preview = new DeletePreview(client, out(), err(), options.json());
                 return prefix != null
@@ -103,6 +121,23 @@ public final class DelCommand extends ClusterCommand {
                 return ExitCodes.NOT_APPLIED;
             }
         }
+    }
+
+    /** Asks on a terminal, and otherwise rejects an ambiguous prefix. Returns whether to delete the keys. */
+    private boolean confirm(PrefixScope scope) throws IOException {
+        if (Objects.requireNonNull(streams).isTerminal()) {
+            Optional<String> question = scope.question();
+            if (question.isPresent() && !Confirmation.ask(question.get(), streams, err())) {
+                report("cancelled; nothing was deleted");
+                return false;
+            }
+            return true;
+        }
+        Optional<String> ambiguity = scope.ambiguity();
+        ambiguity.ifPresent(reason -> report("the prefix is ambiguous: " + reason
+                + "; nothing was deleted; add --yes to delete those too, or, to delete only the directory, run: "
+                + CommandText.of(line()).without("--prefix").with("--prefix", scope.prefix() + "/")));
+        return ambiguity.isEmpty();
     }
 
     private int deleteInBatches(BalsaClient client, Key large) throws IOException {

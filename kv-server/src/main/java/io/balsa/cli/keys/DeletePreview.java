@@ -7,6 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
+import io.balsa.kv.machine.HistoryCost;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Iterator;
@@ -23,9 +24,8 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
     private static final int PAGE_SIZE = 1_000;
 
     int prefix(Key prefix, boolean nonAtomic) throws IOException {
-        Iterator<KeyValue> keys = client.list(
-                        ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE))
-                .iterator();
+        ListQuery query = ListQuery.prefix(prefix).withPageSize(PAGE_SIZE);
+        Iterator<KeyValue> keys = client.list(query.withoutValues()).iterator();
         long count = 0;
         for (; !out.checkError() && keys.hasNext(); count++) {
             print(keys.next());
@@ -35,8 +35,27 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
                     + ADVICE);
             return ExitCodes.NOT_APPLIED;
         }
+        if (count > 1 && !nonAtomic && discardsHistory(query)) {
+            err.println("balsa: the delete would be rejected: the keys have more than the "
+                    + (HistoryCost.BYTES_MAX >> 20) + " MiB that history records for one request" + ADVICE);
+            return ExitCodes.NOT_APPLIED;
+        }
         printTotal(count);
         return ExitCodes.OK;
+    }
+
+    private boolean discardsHistory(ListQuery query) {
+        if (!client.history().status().enabled()) {
+            return false;
+        }
+        long bytes = 0;
+        Iterator<KeyValue> entries = client.history().pin().list(query).iterator();
+        while (bytes <= HistoryCost.BYTES_MAX && entries.hasNext()) {
+            KeyValue entry = entries.next();
+            bytes += HistoryCost.ofDelete(
+                    entry.key().bytes().length, entry.value().remaining(), entry.lease() != 0);
+        }
+        return bytes > HistoryCost.BYTES_MAX;
     }
 
     int key(Key key, @Nullable Long expectedRevision) throws IOException {

@@ -1,13 +1,19 @@
 package io.balsa.cli.load;
 
+import io.balsa.cli.keys.BatchedDelete;
 import io.balsa.cli.plan.Values;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
+import io.balsa.client.Key;
 import io.balsa.client.ListQuery;
+import io.balsa.client.NotAppliedException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -76,7 +82,16 @@ public final class ScratchKeyspace {
     }
 
     private void deleteKeys() {
-        client.deletePrefix(prefix, CallOption.deadline(CLEANUP_TIMEOUT), CallOption.exactlyOnce());
+        CallOption deadline = CallOption.deadline(CLEANUP_TIMEOUT);
+        try {
+            client.deletePrefix(prefix, deadline, CallOption.exactlyOnce());
+        } catch (NotAppliedException rejected) {
+            if (!rejected.code().equals("too_large")) {
+                throw rejected;
+            }
+            // One request would discard the history.
+            new BatchedDelete(client, List.of(deadline), new PrintWriter(Writer.nullWriter())).run(Key.of(prefix));
+        }
     }
 
     /** Returns the full name of a key or lock of this run. */

@@ -1,11 +1,9 @@
 package io.balsa.cli.plan;
 
+import io.balsa.cli.support.Confirmation;
 import io.balsa.cli.support.StandardStreams;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
 /** The options with which the user reviews and confirms a plan. Filled by picocli. */
@@ -37,12 +35,6 @@ public final class PlanOptions {
 
     /** Returns whether the user agrees, on the terminal or with {@code --yes}. */
     public boolean confirm(String question, StandardStreams streams, PrintWriter err) throws IOException {
-        if (yes) {
-            return true;
-        }
-        err.print(question + " [y/N] ");
-        err.flush();
-        String answer = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
-        return answer != null && answer.strip().matches("(?i)y|yes");
+        return yes || Confirmation.ask(question, streams, err);
     }
 }

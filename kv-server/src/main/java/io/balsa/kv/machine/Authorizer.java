@@ -330,6 +330,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onDiscardsHistory(Query.DiscardsHistory query) {
+        return query.command().accept(this);
+    }
+
+    @Override
     public Boolean onEarlierAttempt(Query.EarlierAttempt query) {
         // This query is internal, so no client may send it. When the server runs it, the query checks the permissions
         // of the command that it looks up.

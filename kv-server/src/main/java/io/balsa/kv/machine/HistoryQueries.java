@@ -246,4 +246,8 @@ final class HistoryQueries {
         }
         return false;
     }
+
+    boolean isEnabled() {
+        return history.isEnabled();
+    }
 }

@@ -253,6 +253,12 @@ final class Queries implements Query.Handler<QueryResult> {
         return new QueryResult.EarlierAttempt(revision.last(), idempotencyLookup.apply(query));
     }
 
+    @Override
+    public QueryResult onDiscardsHistory(Query.DiscardsHistory query) {
+        boolean discards = history.isEnabled() && HistoryCost.exceedsLimit(state, query.command());
+        return new QueryResult.DiscardsHistory(revision.last(), discards);
+    }
+
     /** Like {@link State#scanHeads}, but treats a range whose end is not after its start as empty. */
     static void scan(
             State state, byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, State.Visitor visitor) {

@@ -37,12 +37,13 @@ record RecordedChange(byte[] bytes, int at, long position) {
     /** The size from which a value is omitted. It is part of the replicated format. */
     static final int LARGE_VALUE_BYTES = 1 << 10;
 
+    static final int HEADER_BYTES = 19;
+
     private static final int TOMBSTONE_BYTES = 16;
     private static final int KIND_AT = 8;
     private static final int KEY_LENGTH_AT = 9;
     private static final int AFTER_LENGTH_AT = 11;
     private static final int BEFORE_LENGTH_AT = 15;
-    private static final int HEADER_BYTES = 19;
 
     static int size(byte[] keyRecord, byte[] after, byte[] before) {
         return HEADER_BYTES + keyRecord.length - 1 + after.length + before.length;

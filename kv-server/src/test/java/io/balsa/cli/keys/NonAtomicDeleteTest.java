@@ -27,7 +27,8 @@ final class NonAtomicDeleteTest {
     @Test
     void smallPrefixIsStillDeletedAtomically() {
         terminal.respond(200, "{\"deleted\":2}");
-        assertThat(terminal.run("del", "--prefix", "a", "--non-atomic")).isZero();
+        assertThat(terminal.run("del", "--prefix", "a", "--non-atomic", "--yes"))
+                .isZero();
         assertThat(terminal.requests()).containsExactly("DELETE /v1/kv?prefix=a ");
     }
 
@@ -36,7 +37,7 @@ final class NonAtomicDeleteTest {
         terminal.problem(413, "too_large", "not_applied");
         assertThat(terminal.run("del", "--prefix", "a".repeat(4_097))).isEqualTo(4);
         assertThat(terminal.err()).doesNotContain("--non-atomic");
-        assertThat(terminal.run("del", "--prefix", "a")).isEqualTo(4);
+        assertThat(terminal.run("del", "--prefix", "a", "--yes")).isEqualTo(4);
         assertThat(terminal.err()).contains("--non-atomic");
     }
 
@@ -51,7 +52,7 @@ final class NonAtomicDeleteTest {
                 200,
                 "{\"succeeded\":true,\"revision\":9,\"results\":[" + "{\"deleted\":1},".repeat(127)
                         + "{\"deleted\":0}]}");
-        assertThat(terminal.run("del", "--prefix", "a", "--non-atomic", "--fence", "job=7"))
+        assertThat(terminal.run("del", "--prefix", "a", "--non-atomic", "--fence", "job=7", "--yes"))
                 .as(terminal.err())
                 .isEqualTo(3);
         assertThat(terminal.err()).contains("deleting 130 keys", "incomplete", "deleted 127 keys");

@@ -1,0 +1,100 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.State;
+import io.balsa.kv.TxnOperation;
+import java.util.List;
+
+/**
+ * Measures the changes that history would record for a range delete or a transaction, as an upper bound. A write that
+ * exceeds {@link #BYTES_MAX} discards the history of all keys.
+ */
+public final class HistoryCost {
+    public static final long BYTES_MAX = History.ENTRY_BYTES_MAX;
+
+    /**
+     * A transaction with this many single keys stays within the limit, because neither a stored value nor a whole request
+     * exceeds 1.5 MiB.
+     */
+    private static final int SAFE_KEYS = 9;
+
+    /** The size of a new record without its value, or with a counter's. */
+    private static final int NEW_RECORD_BYTES = Tables.KEY_METADATA_BYTES + 20;
+
+    private final State state;
+    private long bytes;
+    private int rangeKeys;
+
+    private HistoryCost(State state) {
+        this.state = state;
+    }
+
+    /** Returns whether a command of the HTTP API can exceed the limit in any state. */
+    public static boolean mayExceedLimit(Command command) {
+        return command instanceof Command.DeleteRange
+                || (command instanceof Command.Txn txn
+                        && (mayExceedLimit(txn.then()) || mayExceedLimit(txn.otherwise())));
+    }
+
+    private static boolean mayExceedLimit(List<TxnOperation> branch) {
+        return branch.stream().anyMatch(TxnOperation.DeleteRange.class::isInstance)
+                || branch.stream().filter(TxnOperation::writes).count() > SAFE_KEYS;
+    }
+
+    /** Returns the size of the change that deletes a key. */
+    public static long ofDelete(int keyBytes, int valueBytes, boolean isLeased) {
+        int metadataBytes = Tables.KEY_METADATA_BYTES - (isLeased ? 0 : Long.BYTES);
+        return (long) RecordedChange.HEADER_BYTES + keyBytes + metadataBytes + valueBytes;
+    }
+
+    /** Returns whether the command, or either branch of a transaction, exceeds the limit. Reads no more than that limit. */
+    static boolean exceedsLimit(State state, Command command) {
+        if (command instanceof Command.Txn txn) {
+            return exceedsLimit(state, txn.then()) || exceedsLimit(state, txn.otherwise());
+        }
+        return command instanceof Command.DeleteRange delete
+                && exceedsLimit(state, List.of(new TxnOperation.DeleteRange(delete.range(), false)));
+    }
+
+    private static boolean exceedsLimit(State state, List<TxnOperation> branch) {
+        if (!mayExceedLimit(branch)) {
+            return false;
+        }
+        HistoryCost cost = new HistoryCost(state);
+        for (TxnOperation operation : branch) {
+            if (operation instanceof TxnOperation.DeleteRange delete) {
+                cost.addRange(delete.range());
+            } else if (operation instanceof TxnOperation.SingleKey single && operation.writes()) {
+                cost.addKey(single.key());
+                cost.bytes += operation instanceof TxnOperation.Delete ? 0 : NEW_RECORD_BYTES;
+                cost.bytes +=
+                        operation instanceof TxnOperation.Put put ? put.value().remaining() : 0;
+            }
+            if (cost.bytes > BYTES_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void addKey(Key key) {
+        byte[] recordKey = Tables.keyRecord(key);
+        byte[] record = state.get(recordKey);
+        add(recordKey, record == null ? RecordedChange.NO_VERSION : record);
+    }
+
+    /** Stops at the limit on keys, because the state machine rejects a command that exceeds it. */
+    private void addRange(KeyRange range) {
+        byte[] from = Tables.keysFrom(range.start());
+        Queries.scan(state, from, Tables.keysTo(range.end()), false, Integer.MAX_VALUE, (recordKey, record) -> {
+            add(recordKey, record);
+            return bytes <= BYTES_MAX && ++rangeKeys < Command.DeleteRange.KEYS_MAX;
+        });
+    }
+
+    private void add(byte[] recordKey, byte[] record) {
+        bytes += RecordedChange.size(recordKey, RecordedChange.NO_VERSION, record);
+    }
+}
