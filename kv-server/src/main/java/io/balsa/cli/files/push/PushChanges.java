@@ -91,7 +91,7 @@ final class PushChanges {
     Markers takeOver(List<KeyValue> stored, CommandText command, Consumer<String> warn) throws IOException {
         List<IncompleteChange> completed = new ArrayList<>();
         for (IncompleteChange change : IncompleteChange.among(stored)) {
-            if (completes(change)) {
+            if (completes(change, prune)) {
                 completed.add(change);
                 warn.accept(change.describe() + ", and this push takes its place");
             } else if (change.isNarrowerThan(prefix.text())
@@ -99,28 +99,40 @@ final class PushChanges {
                 untouched.add(change);
                 warn.accept(change.describe() + ", and its readers keep waiting; " + change.remedies(command));
             } else {
-                throw new IOException(
-                        change.describe() + ", and this push would publish a part of it; " + change.remedies(command));
+                throw new IOException(change.describe() + ", and this push would publish a part of it; "
+                        + pruneAdvice(change, command) + change.remedies(command));
             }
         }
         return new Markers(prefix.text(), completed);
     }
 
+    /** Advises {@code --prune} if it would complete the change. Unlike a rollback, that needs no history. */
+    private String pruneAdvice(IncompleteChange change, CommandText command) {
+        return prune || !completes(change, true)
+                ? ""
+                : "to replace it, and delete the keys that have no file, run: "
+                        + command.without("--yes").with("--prune") + "; ";
+    }
+
     /** Returns whether this push replaces everything that a change may have touched. */
-    private boolean completes(IncompleteChange change) {
+    private boolean completes(IncompleteChange change, boolean prunes) {
+        List<KeyValue> remaining = kept.stream()
+                .filter(entry -> !prunes || isExcluded(entry.key().text()))
+                .toList();
         if (change.isWiderThan(prefix.text()) || change.directories().stream().anyMatch(this::isExcluded)) {
             return false;
         }
         if (change.isNarrowerThan(prefix.text())) {
-            return kept.stream().map(KeyValue::key).noneMatch(change::contains)
-                    && ((prune && exclusions.isEmpty()) || fileKeys.stream().anyMatch(change::contains));
+            return remaining.stream().map(KeyValue::key).noneMatch(change::contains)
+                    && ((prunes && exclusions.isEmpty()) || fileKeys.stream().anyMatch(change::contains));
         }
         // This may be a repetition, which must be able to keep the same keys. Without --prune, it has a file in each
         // marked directory.
         Set<String> covered =
                 fileKeys.stream().map(Markers::directoryOf).collect(Collectors.toCollection(HashSet::new));
         covered.add(prefix.text());
-        return kept.stream().noneMatch(change::mayHaveWritten) && (prune || covered.containsAll(change.directories()));
+        return remaining.stream().noneMatch(change::mayHaveWritten)
+                && (prunes || covered.containsAll(change.directories()));
     }
 
     /** Returns whether a push leaves an entry to other clients, even with {@code --prune}. */
