@@ -65,11 +65,7 @@ record FileRollback(BalsaClient client, String prefix, CommandText command) {
     private static @Nullable String commonDirectory(Differences differences) {
         String common = null;
         for (Difference next = differences.next(); next != null; next = differences.next()) {
-            String directory = Markers.directoryOf(next.key());
-            common = common == null ? directory : common;
-            while (!directory.startsWith(common)) {
-                common = common.substring(0, common.lastIndexOf('/', common.length() - 2) + 1);
-            }
+            common = Markers.commonDirectory(common, next.key());
         }
         return common;
     }

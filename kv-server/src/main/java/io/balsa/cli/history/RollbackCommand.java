@@ -9,6 +9,7 @@ import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.PlanOptions;
 import io.balsa.cli.plan.PlanSummary;
 import io.balsa.cli.plan.PlanWriter;
+import io.balsa.cli.plan.SplitOptions;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
@@ -41,7 +42,8 @@ import picocli.CommandLine.ParentCommand;
             "Restore keys to their state at a revision, after showing the changes and asking for confirmation."
                     + " Requires 'balsa history on'.",
             "A rollback is a new write. It stops with exit code 3 rather than overwrite a concurrent change, and it"
-                    + " skips values whose lease has ended. It is atomic up to " + RollbackCommand.ATOMIC_LIMIT + "."
+                    + " skips values whose lease has ended. It is atomic up to " + WritePlan.LIMITS
+                    + ". A larger one needs --files or --non-atomic."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -50,9 +52,6 @@ import picocli.CommandLine.ParentCommand;
             "  balsa rollback config/db --to 57 --yes"
         })
 public final class RollbackCommand extends ClientCommand {
-    static final String ATOMIC_LIMIT = WritePlan.KEYS_MAX + " keys, " + (WritePlan.WRITTEN_BYTES_MAX >> 20)
-            + " MiB of restored values and " + (WritePlan.REPLACED_BYTES_MAX >> 20) + " MiB of replaced values";
-
     @ParentCommand
     private @Nullable StandardStreams streams;
 
@@ -73,15 +72,13 @@ public final class RollbackCommand extends ClientCommand {
     @Mixin
     private final PlanOptions review = new PlanOptions();
 
-    @Option(names = "--atomic", description = "Change nothing if the rollback does not fit into one transaction.")
-    private boolean atomic;
+    @Mixin
+    private final SplitOptions split = new SplitOptions();
 
     @Option(
-            names = "--files",
-            description = "The prefix holds pushed files. If the rollback needs several transactions, 'balsa pull' and"
-                    + " Spring applications wait for the last one. A revision at which a push or"
-                    + " rollback was incomplete is rejected.")
-    private boolean files;
+            names = "--atomic",
+            description = "Change nothing if the rollback does not fit into one transaction, even for pushed files.")
+    private boolean atomic;
 
     private long skipped;
 
@@ -89,7 +86,10 @@ public final class RollbackCommand extends ClientCommand {
     protected int call(BalsaClient client) throws IOException {
         keys.validate();
         String prefix = keys.prefix();
-        if (files && prefix == null) {
+        if (atomic && split.allowsParts()) {
+            throw new IllegalArgumentException("--atomic and --non-atomic cannot be combined");
+        }
+        if (split.holdsFiles() && prefix == null) {
             throw new IllegalArgumentException("--files requires --prefix");
         }
         List<CallOption> fenced = fence.options();
@@ -98,7 +98,7 @@ public final class RollbackCommand extends ClientCommand {
         RevisionView current = client.history().pin();
         Markers markers = null;
         FileRollback tree = prefix == null ? null : new FileRollback(client, prefix, commandTo(target.revision()));
-        if (tree != null && (files || tree.hasHadMarker())) {
+        if (tree != null && (split.holdsFiles() || tree.hasHadMarker())) {
             markers = tree.markers(current);
             tree.requireComplete(target, keys.compare(client, current, target));
         }
@@ -109,6 +109,9 @@ public final class RollbackCommand extends ClientCommand {
             PlanWriter writer = new PlanWriter(client, fenced, "rolled back", plan);
             if (markers != null) {
                 writer.useMarkersIfNeeded(markers);
+            }
+            if (!split.allowsParts()) {
+                writer.requireMarkers();
             }
             return confirmAndApply(client, writer, target.revision());
         }
@@ -177,16 +180,16 @@ public final class RollbackCommand extends ClientCommand {
         return true;
     }
 
-    /** Warns that the rollback needs several transactions. Returns false if the user required an atomic rollback. */
+    /** Reports that the rollback needs several transactions. Returns whether the user has allowed that. */
     private boolean announceNotAtomic(long transactions, boolean usesMarkers) {
-        String effect = "; other clients can see the intermediate states"
-                + (usesMarkers
-                        ? ", but 'balsa pull' and Spring applications wait for the last one"
-                        : "; if the keys are pushed files, use --files");
-        report("this rollback is not atomic: it needs " + transactions
-                + " transactions, because one is limited to " + ATOMIC_LIMIT
-                + (atomic ? "; nothing was rolled back" : effect));
-        return !atomic;
+        boolean isAllowed = !atomic && (usesMarkers || split.allowsParts());
+        String effect = isAllowed
+                ? "; other clients can see the intermediate states"
+                        + (usesMarkers ? ", but 'balsa pull' and Spring applications wait for the last one" : "")
+                : "; nothing was rolled back" + (atomic ? "" : "; " + SplitOptions.CHOICES);
+        report("this rollback is not atomic: it needs " + transactions + " transactions, because one is limited to "
+                + WritePlan.LIMITS + effect);
+        return isAllowed;
     }
 
     private int apply(PlanWriter writer, String scope, long revision) throws IOException {

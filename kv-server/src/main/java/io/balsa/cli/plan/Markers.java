@@ -43,6 +43,16 @@ public final class Markers {
         return text.substring(0, (isMarker(key) ? text.length() - SUFFIX.length() : text.lastIndexOf('/')) + 1);
     }
 
+    /** Returns the innermost directory that contains a key and, unless it is null, another directory. */
+    public static String commonDirectory(@Nullable String other, Key key) {
+        String directory = directoryOf(key);
+        String common = other == null ? directory : other;
+        while (!directory.startsWith(common)) {
+            common = common.substring(0, common.lastIndexOf('/', common.length() - 2) + 1);
+        }
+        return common;
+    }
+
     public static Key rootOf(String prefix) {
         return Key.of((prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix) + SUFFIX);
     }

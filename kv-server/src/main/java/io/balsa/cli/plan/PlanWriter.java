@@ -42,6 +42,7 @@ public final class PlanWriter {
     /** Whether the servers have rejected a marker for lack of space, so that a transaction went without it. */
     private boolean isStoreFull;
 
+    private boolean requiresMarkers;
     private long applied;
     private long firstRevision;
     private long lastRevision;
@@ -65,6 +66,11 @@ public final class PlanWriter {
     /** Fails the plan after any other change that the guard detects. */
     public void useGuard(PrefixGuard prefixGuard) {
         guard = prefixGuard;
+    }
+
+    /** Fails a change of several transactions if the store is too full for its markers, instead of warning. */
+    public void requireMarkers() {
+        requiresMarkers = true;
     }
 
     public boolean usesMarkers() {
@@ -111,8 +117,12 @@ public final class PlanWriter {
                 commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());
             }
             if (plan.transactions() > 1 && markerRevisions.containsValue(0L)) {
-                warn.accept("the store is full, so 'balsa pull' and Spring applications cannot be made to wait, and can"
-                        + " see a part of these deletions");
+                String problem = "the store is full, so 'balsa pull' and Spring applications cannot be made to wait";
+                if (requiresMarkers) {
+                    throw new NotAppliedException(
+                            "space_quota", problem + "; add --non-atomic if they may see a part of these deletions");
+                }
+                warn.accept(problem + ", and can see a part of these deletions");
             }
             var unused = forEachMarkedBatch(batch -> {
                 commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());

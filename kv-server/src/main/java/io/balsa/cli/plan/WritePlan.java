@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
 /**
- * The writes of a rollback or push. They are kept in a temporary file, for three reasons: memory use
+ * The writes of a rollback, push or import. They are kept in a temporary file, for three reasons: memory use
  * is constant, exactly what the user confirmed is applied, and a rollback can finish even if its own writes push the
  * target revision out of the history. Add all writes first, then read them.
  */
@@ -29,10 +29,14 @@ public final class WritePlan implements AutoCloseable {
     public static final int WRITTEN_BYTES_MAX = 1 << 20;
 
     /**
-     * The limit on the old values that one transaction replaces. The servers discard the history if one write changes
-     * over 16 MiB, which would make the change irreversible.
+     * The limit on the old values that one transaction replaces. While history is on, the servers reject a write
+     * that changes over 16 MiB.
      */
     public static final int REPLACED_BYTES_MAX = 8 << 20;
+
+    /** The limits of one transaction, for messages. */
+    public static final String LIMITS = KEYS_MAX + " keys, " + (WRITTEN_BYTES_MAX >> 20) + " MiB of new values and "
+            + (REPLACED_BYTES_MAX >> 20) + " MiB of replaced values";
 
     private static final int DELETE = -1;
 
@@ -75,13 +79,21 @@ public final class WritePlan implements AutoCloseable {
     public void add(Difference difference) throws IOException {
         KeyValue current = difference.before();
         KeyValue target = difference.after();
-        byte[] value = target == null ? null : target.valueBytes();
-        Write write = new Write(
+        add(new Write(
                 difference.key(),
                 current == null ? 0 : current.modRevision(),
                 current == null ? 0 : current.value().remaining(),
-                value,
-                target == null ? 0 : target.lease());
+                target == null ? null : target.valueBytes(),
+                target == null ? 0 : target.lease()));
+    }
+
+    /** Adds a put without a lease. {@code expectedRevision} is 0 if the key does not exist. */
+    public void addPut(Key key, long expectedRevision, int replacedBytes, byte[] value) throws IOException {
+        add(new Write(key, expectedRevision, replacedBytes, value, 0));
+    }
+
+    private void add(Write write) throws IOException {
+        byte[] value = write.value();
         batches.accept(write);
         writes++;
         hasPuts |= value != null;

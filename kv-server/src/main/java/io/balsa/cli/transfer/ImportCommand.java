@@ -1,7 +1,11 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.cli.etcd.EtcdApi;
+import io.balsa.cli.plan.PlanWriter;
+import io.balsa.cli.plan.SplitOptions;
+import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
@@ -9,6 +13,8 @@ import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.PreconditionFailedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,8 +37,9 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Import keys from Balsa, etcd or Consul.",
             "Reads the output of 'balsa export', 'etcdctl get -w json' or 'consul kv export'. Nothing is written if"
-                    + " the file is invalid, or if a key already has a different value. An import is not atomic;"
-                    + " after an interruption, run it again.",
+                    + " the file is invalid, or if a key already has a different value. A file is imported atomically up to "
+                    + WritePlan.LIMITS
+                    + ". A larger one needs --files or --non-atomic; after an interruption, run it again.",
             "With the URL of a running etcd, it also copies leases, users and roles, and then compares both sides. It"
                     + " raises Balsa's revision above etcd's, and discards older history. A file from etcd raises the"
                     + " revision if permitted."
@@ -41,18 +48,20 @@ import picocli.CommandLine.ParentCommand;
         footer = {
             "  balsa import config.jsonl --dry-run",
             "  balsa import http://etcd1:2379 --target http://balsa1:2379",
-            "  consul kv export app/ | balsa import - --overwrite",
+            "  consul kv export app/ | balsa import - --overwrite --non-atomic",
             "",
             "Exit codes: 0 success, 2 usage error or invalid file, 3 a conflict, or etcd changed,"
-                    + " 4 or 5 the import stopped early."
+                    + " 4 or 5 the import was rejected or stopped early."
         })
 public final class ImportCommand extends ClientCommand {
     private static final int CONFLICTS_SHOWN_MAX = 10;
+    private static final int ATTEMPTS_MAX = 8;
+    private static final String INCOMPLETE = "; the import is incomplete: fix the cause and run it again";
     private static final String NOTHING_WRITTEN = "; nothing was written";
     private static final String CHOICES = "use --overwrite to replace such keys, or --skip-existing to keep them";
     private static final String ETCD_OPTIONS = "etcd";
-    private static final List<String> FILE_OPTIONS =
-            List.of("--skip-existing", "--leased", "--allow-empty-values", "--keep-revision");
+    private static final List<String> FILE_OPTIONS = List.of(
+            "--skip-existing", "--leased", "--allow-empty-values", "--keep-revision", "--files", "--non-atomic");
 
     @ParentCommand
     private @Nullable StandardStreams streams;
@@ -77,15 +86,22 @@ public final class ImportCommand extends ClientCommand {
     @Mixin
     private final FileOptions selection = new FileOptions();
 
+    @Mixin
+    private final SplitOptions split = new SplitOptions();
+
     @Mixin(name = ETCD_OPTIONS)
     private final EtcdOptions etcd = new EtcdOptions();
 
     private int conflictsShown;
+    private boolean hasRaisedRevision;
 
     @Override
     protected int call(BalsaClient client) throws IOException {
         if (overwrite && skipExisting) {
             throw new IllegalArgumentException("--overwrite and --skip-existing cannot be combined");
+        }
+        if (split.holdsFiles() && split.allowsParts()) {
+            throw new IllegalArgumentException("--files and --non-atomic cannot be combined");
         }
         Progress progress = new Progress(err());
         if (name.startsWith("http://") || name.startsWith("https://")) {
@@ -138,12 +154,26 @@ public final class ImportCommand extends ClientCommand {
         return name.equals("-") ? "standard input" : name;
     }
 
+    /** Compares and writes the keys. Starts over if another client changes one of them before anything is written. */
     private int importKeys(ImportFile file, BalsaClient client, Progress progress) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try (ImportPlan writes = new ImportPlan(client, selection.leased, split)) {
+                return attempt(file, client, progress, writes);
+            } catch (PreconditionFailedException changed) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw changed;
+                }
+            }
+        }
+    }
+
+    private int attempt(ImportFile file, BalsaClient client, Progress progress, ImportPlan writes) throws IOException {
         KeyImporter importer = new KeyImporter(client, selection.leased, overwrite);
         int total = file.size();
-        Pass plan = Pass.run(file, importer::compare, (entry, action, done) -> {
+        Pass plan = Pass.run(file, importer::compare, (entry, result, done) -> {
             progress.update("keys compared", done, total);
-            show(entry, action);
+            show(entry, result.action());
+            writes.add(entry, result);
         });
         Pass.Failure unreadable = plan.failure();
         if (unreadable != null) {
@@ -155,21 +185,41 @@ public final class ImportCommand extends ClientCommand {
         if (hasConflicts(plan)) {
             return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
         }
-        if (file.etcdRevision() > 0 && !keepRevision) {
+        PlanWriter writer = writes.writer(file, CommandText.of(line()));
+        if (file.etcdRevision() > 0 && !keepRevision && !hasRaisedRevision) {
             report(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
+            hasRaisedRevision = true;
         }
         if (dryRun) {
             return ExitCodes.OK;
         }
-        boolean allAbsent = plan.count(Action.CREATE) == total;
-        Pass result = Pass.run(file, entry -> importer.write(entry, allAbsent), (entry, action, done) -> {
+        if (writer == null) {
+            return writeSeparately(file, importer, progress, plan.count(Action.CREATE) == total);
+        }
+        try {
+            writer.apply(this::report);
+        } catch (BalsaException failure) {
+            if (!writer.hasWritten()) {
+                throw failure;
+            }
+            report(failure.getMessage() + INCOMPLETE);
+            return ExitCodes.of(failure);
+        }
+        summarize(file, plan);
+        return ExitCodes.OK;
+    }
+
+    private int writeSeparately(ImportFile file, KeyImporter importer, Progress progress, boolean allAbsent)
+            throws IOException {
+        int total = file.size();
+        Pass result = Pass.run(file, entry -> importer.write(entry, allAbsent), (entry, written, done) -> {
             progress.update("keys imported", done, total);
-            show(entry, action);
+            show(entry, written.action());
         });
         summarize(file, result);
         Pass.Failure unwritten = result.failure();
         if (unwritten != null) {
-            return stop(unwritten, "; the import is incomplete: fix the cause and run it again");
+            return stop(unwritten, INCOMPLETE);
         }
         return hasConflicts(result)
                 ? conflict(result, ", written by another client during the import; all other keys were imported")

@@ -34,16 +34,24 @@ final class KeyImporter {
         this.overwrite = overwrite;
     }
 
+    /** An action, with the revision and the value size of the key that it replaces; both are 0 for a new key or after a write. */
+    record Result(Action action, long modRevision, int valueBytes) {}
+
     /** Returns what {@link #write} would do now. */
-    CompletableFuture<Action> compare(Entry entry) {
-        return read(entry).thenApply(current -> decide(entry, current));
+    CompletableFuture<Result> compare(Entry entry) {
+        return read(entry)
+                .thenApply(current -> new Result(
+                        decide(entry, current),
+                        current.map(KeyValue::modRevision).orElse(0L),
+                        current.map(found -> found.value().remaining()).orElse(0)));
     }
 
     /** Imports one entry. If {@code probablyAbsent}, it tries to create the key without reading it first. */
-    CompletableFuture<Action> write(Entry entry, boolean probablyAbsent) {
+    CompletableFuture<Result> write(Entry entry, boolean probablyAbsent) {
         CompletableFuture<Optional<KeyValue>> current =
                 probablyAbsent ? CompletableFuture.completedFuture(Optional.empty()) : read(entry);
-        return current.thenCompose(found -> attempt(entry, found, 1, Action.UNCHANGED));
+        return current.thenCompose(found -> attempt(entry, found, 1, Action.UNCHANGED))
+                .thenApply(action -> new Result(action, 0, 0));
     }
 
     /**

@@ -21,13 +21,13 @@ final class Pass {
 
     /** Receives the results in file order, on the calling thread. */
     interface Listener {
-        void completed(Entry entry, Action action, long done) throws IOException;
+        void completed(Entry entry, KeyImporter.Result result, long done) throws IOException;
     }
 
     /** The first operation that failed. */
     record Failure(Entry entry, Throwable cause) {}
 
-    private record Pending(Entry entry, CompletableFuture<Action> result) {}
+    private record Pending(Entry entry, CompletableFuture<KeyImporter.Result> result) {}
 
     private final Listener listener;
     private final Deque<Pending> inFlight = new ArrayDeque<>();
@@ -41,7 +41,8 @@ final class Pass {
     }
 
     /** Runs the operation on every entry, and returns when none is in flight any more. */
-    static Pass run(ImportFile file, Function<Entry, CompletableFuture<Action>> operation, Listener listener)
+    static Pass run(
+            ImportFile file, Function<Entry, CompletableFuture<KeyImporter.Result>> operation, Listener listener)
             throws IOException {
         Pass pass = new Pass(listener);
         file.forEach(entry -> {
@@ -63,9 +64,9 @@ final class Pass {
         Pending oldest = inFlight.remove();
         inFlightBytes -= oldest.entry().value().length;
         try {
-            Action action = oldest.result().join();
-            counts.merge(action, 1L, Long::sum);
-            listener.completed(oldest.entry(), action, ++done);
+            KeyImporter.Result result = oldest.result().join();
+            counts.merge(result.action(), 1L, Long::sum);
+            listener.completed(oldest.entry(), result, ++done);
         } catch (CompletionException failed) {
             Throwable cause = KeyImporter.cause(failed);
             // An unknown outcome takes precedence, because it must not be reported as "not applied".

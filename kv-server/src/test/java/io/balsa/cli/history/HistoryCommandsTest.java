@@ -301,9 +301,12 @@ final class HistoryCommandsTest {
         String rollback = "rollback --prefix many/ --keys-only --to " + putMany("many/", 129, "good");
         long revision = putMany("many/", 129, "bad");
         assertThat(server.run(rollback + " --yes --atomic").exit()).isEqualTo(4);
+        Run undecided = server.run(rollback + " --yes");
+        assertThat(undecided.exit()).isEqualTo(4);
+        assertThat(undecided.err()).contains("--files", "--non-atomic");
         assertThat(server.revision()).isEqualTo(revision);
 
-        Run run = server.answer(rollback, () -> put("many/1128", "theirs"), "yes\n");
+        Run run = server.answer(rollback + " --non-atomic", () -> put("many/1128", "theirs"), "yes\n");
         assertThat(run.exit()).isEqualTo(3);
         assertThat(run.err())
                 .containsSubsequence("not atomic", "2 transactions", "[y/N]", "the first 128 of 129 keys")
@@ -339,7 +342,7 @@ final class HistoryCommandsTest {
         Map<String, ByteBuffer> good = state("large/");
         client.deletePrefix("large/");
         Run run = server.answer(
-                "rollback --prefix large/ --to " + revision,
+                "rollback --prefix large/ --non-atomic --to " + revision,
                 () -> client.history().disable(),
                 "y\n");
         assertThat(run.exit()).as(run.err()).isZero();

@@ -34,7 +34,7 @@ final class LargeTransferTest {
         String etcd = writeUnsortedEtcdOutput().toString();
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         try (TransferServer server = new TransferServer(directory.resolve("data"))) {
-            Process killed = start(server, "import", etcd);
+            Process killed = start(server, "import", etcd, "--non-atomic");
             try {
                 await().atMost(Duration.ofMinutes(10))
                         .until(() -> !killed.isAlive()
@@ -46,7 +46,9 @@ final class LargeTransferTest {
                 killed.destroyForcibly().waitFor();
             }
             assertThat(temporary).isEmptyDirectory();
-            assertThat(run(server, "import", etcd)).contains(" 0 overwritten").doesNotContain(" 0 unchanged");
+            assertThat(run(server, "import", etcd, "--non-atomic"))
+                    .contains(" 0 overwritten")
+                    .doesNotContain(" 0 unchanged");
 
             Path export = directory.resolve("export");
             assertThat(run(server, "export", export.toString())).contains("exported " + Progress.keys(KEYS));

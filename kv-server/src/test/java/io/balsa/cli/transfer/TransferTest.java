@@ -98,7 +98,9 @@ final class TransferTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("all"))))
                 .isEqualTo("rw-------");
         server.clear();
-        assertThat(server.balsa("import", file("all")).succeeded().out())
+        assertThat(server.balsa("import", file("all"), "--non-atomic")
+                        .succeeded()
+                        .out())
                 .isEqualTo("1,207 created, 0 overwritten, 0 unchanged, 0 skipped\n");
         assertThat(server.contents()).isEqualTo(before);
         assertThat(server.balsa("import", file("all")).succeeded().out()).contains("0 created", "1,207 unchanged");
@@ -224,7 +226,8 @@ final class TransferTest {
             server.load(export.out(), "--leased", invalid).failed(2, "between 1s and 365d");
         }
         assertThat(server.contents()).isEmpty();
-        server.load(export.out() + line("z", "x"), "--leased", "2h").succeeded();
+        server.load(export.out() + line("z", "x"), "--leased", "2h", "--non-atomic")
+                .succeeded();
         assertThat(server.client.leaseInfo(get("worker").lease()).ttl()).isEqualTo(Duration.ofHours(2));
         assertThat(get("z").lease()).isZero();
         assertThat(server.load(export.out(), "--leased", "2h").succeeded().out())
@@ -301,7 +304,7 @@ final class TransferTest {
     @Test
     @Tag("extended")
     void multiPageExportReadsAtOneRevisionOnlyIfMvccHistoryIsEnabled() {
-        server.load(lines(1_010, "v".repeat(100))).succeeded();
+        server.load(lines(1_010, "v".repeat(100)), "--non-atomic").succeeded();
         assertThat(exportDuring(() -> server.client.put("z", "first"))
                         .succeeded()
                         .out())
@@ -391,7 +394,7 @@ final class TransferTest {
             await().atMost(Duration.ofMinutes(2))
                     .until(() ->
                             small.balsa("put", "ballast", "b".repeat(1 << 20)).exit() == 4);
-            small.load(lines(20, value)).failed(4, "line 11", "the quota is", "run it again");
+            small.load(lines(20, value), "--non-atomic").failed(4, "line 11", "the quota is", "run it again");
             small.load(lines(10, value)).succeeded();
             small.client.delete("ballast");
             await().atMost(Duration.ofMinutes(2))
@@ -410,7 +413,7 @@ final class TransferTest {
                     small.balsa("token", "new", "app", operator).succeeded().out());
             String app = "--token-file=" + file("app");
             small.load(line("a", "x") + line("c", "x"), app).failed(4, "key 'c'", "nothing was written");
-            small.load(line("a", "x") + line("b", "x"), app).failed(4, "key 'b'", "run it again");
+            small.load(line("a", "x") + line("b", "x"), app, "--non-atomic").failed(4, "key 'b'", "run it again");
             assertThat(small.load(line("a", "x") + line("b", "x"), operator)
                             .succeeded()
                             .out())

@@ -207,6 +207,15 @@ final class LargePushTest extends SharedServer {
     }
 
     @Test
+    void blockedPushAdvisesAWayOutThatNeedsNoHistory() throws IOException {
+        server.client.history().disable();
+        interruptPush();
+        Files.delete(directory.resolve("flat/0"));
+        server.follow(server.start("push", directory, "--yes").exits(4), "push").exits(0);
+        server.start("pull", host).exits(0).prints("(299 files)");
+    }
+
+    @Test
     void repeatedPushKeepsTheSameKeys() throws IOException {
         server.put("p/flat/local", "1", "p/flat/extra", "1");
         Run interrupted = server.confirmAfter(
@@ -279,7 +288,9 @@ final class LargePushTest extends SharedServer {
     void rollbackMarksOnlyPrefixesThatHoldFiles() throws IOException {
         push().exits(0);
         long start = now();
-        server.rollBack("p/deep/", good).exits(0).prints("use --files");
+        server.rollBack("p/deep/", good).exits(4).prints("add --files");
+        assertThat(now()).isEqualTo(start);
+        server.rollBack("p/deep/", good, "--non-atomic").exits(0);
         assertThat(now()).isEqualTo(start + 2);
         server.rollBack("p/deep/", start, "--files").exits(0);
         assertNoReaderSawAMixSince(start + 2);
@@ -305,5 +316,6 @@ final class LargePushTest extends SharedServer {
                         .prints("10000 files and 32 MiB")
                         .out())
                 .isEmpty();
+        server.client.history().disable(); // Lets the cleanup delete the tree in one request.
     }
 }

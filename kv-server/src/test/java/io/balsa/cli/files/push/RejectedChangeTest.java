@@ -106,8 +106,16 @@ final class RejectedChangeTest {
             server.start("push", large, "--yes").exits(0);
         }
         fillStore();
-        Run undo =
-                command.equals("push") ? server.start("push", small, "--yes", "--prune") : server.rollBack("p/", good);
+        Run undo;
+        if (command.equals("push")) {
+            undo = server.start("push", small, "--yes", "--prune");
+        } else if (wasInterrupted) {
+            undo = server.rollBack("p/", good);
+        } else {
+            server.rollBack("p/", good).exits(4).prints("add --non-atomic");
+            assertThat(keys()).hasSize(FILES + 1);
+            undo = server.rollBack("p/", good, "--non-atomic");
+        }
         assertThat(undo.exits(0).err().contains("can see a part of these deletions"))
                 .isEqualTo(!wasInterrupted);
         assertThat(keys()).containsExactly("p/a");

@@ -1,0 +1,129 @@
+package io.balsa.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.plan.Markers;
+import io.balsa.client.KeyValue;
+import io.balsa.client.ListQuery;
+import io.balsa.client.Txn;
+import io.balsa.testkit.LocalNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An import shows no reader a part of a file, unless the user allows that. */
+final class WholeImportTest {
+    private static final int LARGE = 129;
+
+    private static TransferServer server;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        server = new TransferServer(directory, LocalNode.SOLE_VOTER);
+        server.client.history().enable();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @BeforeEach
+    void clear() {
+        server.clear();
+    }
+
+    @Test
+    void importThatFitsIsOneTransaction() {
+        long start = now();
+        assertThat(server.load(file(100, "1")).succeeded().out()).startsWith("100 created");
+        assertThat(server.load(file(128, "2"), "--overwrite").succeeded().out())
+                .startsWith("28 created, 100 overwritten");
+        assertThat(now()).isEqualTo(start + 2);
+    }
+
+    @Test
+    void largerImportNeedsAChoice() {
+        long start = now();
+        server.load(file(LARGE, "1")).failed(4, "nothing was written", "--files", "--non-atomic");
+        server.load(file(LARGE, "1"), "--dry-run").failed(4, "--non-atomic");
+        String leased = file(2, "1").replace("}", ",\"lease\":7}");
+        server.load(leased, "--leased=1h").failed(4, "TTL", "--non-atomic");
+        assertThat(now()).isEqualTo(start);
+
+        server.load(file(LARGE, "1"), "--non-atomic").succeeded();
+        assertThat(entries("c/", now())).hasSize(LARGE);
+    }
+
+    @Test
+    void readersOfFilesWaitForTheLastTransaction() {
+        server.load(file(LARGE, "1"), "--files").succeeded();
+        long start = now();
+        server.load(file(LARGE, "2"), "--files", "--overwrite").succeeded();
+
+        for (long revision = start + 1; revision < now(); revision++) {
+            for (String prefix : List.of("c/", "c/0/", "c/1/")) {
+                assertThat(entries(prefix, revision)).anyMatch(entry -> Markers.isMarker(entry.key()));
+            }
+        }
+        assertThat(entries("c/", now())).hasSize(LARGE).allMatch(entry -> "2".equals(entry.valueText()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c/,   c/0/0,     --overwrite,     0",
+        "c/,   c/0/0,     --skip-existing, 4",
+        "c/,   c/0/other, --overwrite,     4",
+        "c/0/, c/0/0,     --overwrite,     4",
+        "'',   c/0/0,     --overwrite,     4"
+    })
+    void importCompletesOnlyAChangeThatItReplaces(String prefix, String written, String option, int exit) {
+        server.client.commit(Txn.when().then(Txn.put("c/0" + Markers.SUFFIX, prefix), Txn.put(written, "half")));
+
+        TransferServer.Result result = server.load(file(2, "1"), "--files", option);
+        assertThat(result.exit()).as(result.err()).isEqualTo(exit);
+        assertThat(server.client.get("c/0" + Markers.SUFFIX).isPresent()).isEqualTo(exit != 0);
+    }
+
+    @Test
+    void exportOfAnIncompleteChangeIsNotPublished() {
+        String marker = "{\"key\":\"c" + Markers.SUFFIX + "\",\"value\":\"c/\"}\n";
+        server.load(marker + file(LARGE, "1"), "--files").failed(4, "exported during an incomplete change");
+    }
+
+    @Test
+    void concurrentImportsOfTheSameDefaultsAllSucceed() {
+        IntStream.range(0, 4)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> server.load(file(128, "1"), "--skip-existing"), task -> new Thread(task).start()))
+                .toList()
+                .forEach(result -> result.join().succeeded());
+        assertThat(entries("c/", now())).hasSize(128);
+    }
+
+    private static String file(int keys, String value) {
+        return IntStream.range(0, keys)
+                .mapToObj(i -> "{\"key\":\"c/" + i % 2 + "/" + i + "\",\"value\":\"" + value + "\"}\n")
+                .collect(Collectors.joining());
+    }
+
+    private static long now() {
+        return server.client.history().status().revision();
+    }
+
+    private static List<KeyValue> entries(String prefix, long revision) {
+        return server.client
+                .at(revision)
+                .list(ListQuery.prefix(prefix).withPageSize(1_000))
+                .toList();
+    }
+}
