@@ -368,8 +368,8 @@ paths:
       tags: [keys]
       summary: Delete a range of keys atomically
       description: |
-        Requires `prefix`, `start` or `end`. If the range contains more than 10,000 keys, the request fails and nothing is
-        deleted.
+        Requires `prefix`, `start` or `end`. If the range contains more than 10,000 keys, or more than 16 MiB while history is
+        on, the request fails with 413 and nothing is deleted.
 
         With the `key` parameter, this route behaves like `DELETE /v1/kv/{key}`.
       parameters:
@@ -477,7 +477,8 @@ paths:
 
         `incr` increments a value that is stored as a decimal integer, and treats a missing key as 0. If the value is not an
         integer or the sum overflows 64 bits, the transaction fails with 409 `not_a_number`. Each branch may write a given key
-        only once. A transaction that reads more than 2 MiB fails with 413. A failed transaction changes nothing.
+        only once. A transaction that reads more than 2 MiB fails with 413. While history is on, so does one with a branch that
+        would delete or replace more than 16 MiB. A failed transaction changes nothing.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'

@@ -685,7 +685,8 @@ public final class BalsaClient implements AutoCloseable {
 
     /**
      * Atomically deletes all keys with a prefix. The call fails with the code {@code too_large} if the number of keys
-     * exceeds the server's limit of 10,000. The command {@code balsa del --prefix PREFIX --non-atomic} has no limit.
+     * exceeds the server's limit of 10,000, or if history is on and they have more than 16 MiB, which would discard it.
+     * The command {@code balsa del --prefix PREFIX --non-atomic} has no limit.
      *
      * @param prefix the key prefix
      * @param options overrides of the client's defaults for this call
