@@ -59,7 +59,7 @@ public final class BatchedDelete {
                 + " in several transactions; other clients can see the intermediate states");
         Progress progress = new Progress(err);
         Iterator<KeyValue> entries =
-                client.list(query.withPageSize(PAGE_SIZE), CURRENT).iterator();
+                client.scan(query.withPageSize(PAGE_SIZE), CURRENT).iterator();
         for (List<TxnOperation> batch = nextBatch(entries, last.get(0).key());
                 !batch.isEmpty();
                 batch = nextBatch(entries, last.get(0).key())) {

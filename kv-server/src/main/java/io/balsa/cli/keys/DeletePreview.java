@@ -25,7 +25,7 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
 
     int prefix(Key prefix, boolean nonAtomic) throws IOException {
         ListQuery query = ListQuery.prefix(prefix).withPageSize(PAGE_SIZE);
-        Iterator<KeyValue> keys = client.list(query.withoutValues()).iterator();
+        Iterator<KeyValue> keys = client.scan(query.withoutValues()).iterator();
         long count = 0;
         for (; !out.checkError() && keys.hasNext(); count++) {
             print(keys.next());
