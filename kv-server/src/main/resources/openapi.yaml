@@ -2591,6 +2591,8 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Listing'}
         application/octet-stream: {}
+        application/vnd.balsa.page:
+          schema: {$ref: '#/components/schemas/BinaryPage'}
     Versions:
       description: A page of the key's versions.
       headers:
@@ -3779,6 +3781,16 @@ components:
         The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease`,
         9 `fence` and 10 `writeId`. `value` holds any bytes, and `writeId` 32. `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of
         8 bytes, or empty for `*`. The other fields are UTF-8 text.
+      type: string
+      format: binary
+    BinaryPage:
+      description: |
+        A page whose keys and values need no escaping or base64, for a request with `Accept: application/vnd.balsa.page`. A request
+        with `count`, `delimiter` or `since` always gets JSON.
+
+        The body is the four ASCII characters `#BP1`, the revision (8 bytes), the cursor, the number of items (4 bytes), and the
+        items. An item is the key, the value, and `version`, `createRevision`, `modRevision` and `lease` (8 bytes each). The cursor,
+        a key and a value each start with their length (4 bytes). The last page has an empty cursor. Numbers are big-endian.
       type: string
       format: binary
     BatchPut:

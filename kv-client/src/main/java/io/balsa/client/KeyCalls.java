@@ -106,7 +106,8 @@ final class KeyCalls {
 
     /** Builds the call for one page of the current state, whose result includes its revision. */
     static Calls.Call<KeyPage> keyPage(ListQuery query, CallOptions options) {
-        return UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
+        Calls.Call<KeyPage> call = UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
+        return call.with(call.operation().with(KeyPage.ACCEPT));
     }
 
     /** Builds the call for one page of the keys that were written or deleted after a revision. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Right;
@@ -17,6 +19,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +111,20 @@ final class ListingTest {
         operator.commit(
                 Txn.when().then(Txn.delete(isFirst ? "d/a" : "d/z"), Txn.put(isFirst ? "d/z" : "d/a", "THE-JOB")));
         isFirst = !isFirst;
+    }
+
+    @Test
+    void binaryPagesHaveTheSameEntriesAsJson() {
+        operator.put(Key.of(new byte[] {'b', '/', -1}), new byte[] {0, -1});
+        operator.put("b/empty", "old");
+        operator.put("b/empty", "");
+        operator.put("b/leased", "\"quoted\"", CallOption.ttl(Duration.ofHours(1)));
+        ListQuery all = ListQuery.prefix("b/").withPageSize(2);
+        for (ListQuery query : List.of(all, all.reversed(), all.withoutValues())) {
+            assertThat(operator.list(query).toList())
+                    .hasSize(3)
+                    .isEqualTo(operator.scan(query).toList());
+        }
     }
 
     @Test

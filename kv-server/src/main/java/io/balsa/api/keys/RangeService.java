@@ -13,6 +13,7 @@ import io.balsa.api.support.PageCursor;
 import io.balsa.api.support.RevisionParameter;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/kv}: ranges of keys, a page at a time. */
@@ -213,6 +215,13 @@ public final class RangeService implements Service {
     }
 
     private static void listed(Exchange exchange, QueryResult.Page result, boolean pinned) {
+        exchange.response().dependsOnAccept();
+        if (delimiter(exchange.parameters()) == null
+                && Accept.prefers(exchange.head().accept(), BinaryPage.CONTENT_TYPE, "application/json")) {
+            String cursor = Objects.requireNonNullElse(cursorAfter(exchange.parameters(), result, pinned), "");
+            exchange.response().send(200, BinaryPage.CONTENT_TYPE, BinaryPage.encode(result, cursor));
+            return;
+        }
         exchange.response().sendObject(200, json -> {
             page(exchange, json, result, pinned);
             json.field("revision", result.revision());
@@ -249,17 +258,23 @@ public final class RangeService implements Service {
             json.endObject();
         }
         json.endArray();
-        byte[] delimiter = delimiter(parameters);
-        if (delimiter != null) {
+        if (delimiter(parameters) != null) {
             folders(json, page.folders());
         }
         json.field("more", page.more());
-        byte[] last = page.last();
-        if (last != null) {
-            PageCursor.Position next =
-                    new PageCursor.Position(last, pinned ? page.revision() : RevisionParameter.ABSENT);
-            json.field("cursor", PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter, next));
+        String cursor = cursorAfter(parameters, page, pinned);
+        if (cursor != null) {
+            json.field("cursor", cursor);
         }
+    }
+
+    private static @Nullable String cursorAfter(Parameters parameters, QueryResult.Page page, boolean pinned) {
+        byte[] last = page.last();
+        if (last == null) {
+            return null;
+        }
+        PageCursor.Position next = new PageCursor.Position(last, pinned ? page.revision() : RevisionParameter.ABSENT);
+        return PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter(parameters), next);
     }
 
     private static void folders(JsonBuffer json, List<Key> folders) {

@@ -54,6 +54,17 @@ class RangeContractTest {
     }
 
     @Test
+    void aPageIsBinaryOnRequest() {
+        server.put("/v1/kv/binary/a", "value");
+        Response page = server.get("/v1/kv?prefix=binary/", "Accept", "application/vnd.balsa.page, */*;q=0.5");
+        assertThat(page.header("Content-Type")).isEqualTo("application/vnd.balsa.page");
+        assertThat(page.header("Vary")).isEqualToIgnoringCase("Accept");
+        assertThat(page.text()).startsWith("#BP1").contains("binary/a\0\0\0\5value");
+        Response folders = server.get("/v1/kv?prefix=binary&delimiter=/", "Accept", "application/vnd.balsa.page");
+        assertThat(folders.json().at("/folders/0").asText()).isEqualTo("binary/");
+    }
+
+    @Test
     void sinceListsTheCurrentStateOfTheChangedKeys() {
         for (String key : List.of("since/gone", "since/kept", "since/twice")) {
             server.put("/v1/kv/" + key, "old");

@@ -6,6 +6,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyPage(
         List<KeyValue> items, List<Key> deleted, @Nullable String cursor, long revision) {
+    /** Asks for the binary form, which takes half the time of JSON. */
+    public static final Map<String, String> ACCEPT = Map.of("Accept", "application/vnd.balsa.page, */*;q=0.5");
+
     public static KeyPage read(HttpTransport.Reply reply) throws IOException {
+        if (BinaryPage.matches(reply.body())) {
+            return BinaryPage.decode(reply.body());
+        }
         Reader reader = new Reader();
         Responses.object(reply, reader);
         return reader.toPage(List.of());
