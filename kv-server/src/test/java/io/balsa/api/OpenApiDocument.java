@@ -98,7 +98,7 @@ public final class OpenApiDocument {
                 .as("content type %s is documented", media)
                 .isTrue();
         JsonNode schema = content.path(media).path("schema");
-        boolean isBinary = schema.path("format").asText().equals("binary");
+        boolean isBinary = resolve(schema).path("format").asText().equals("binary");
         if (!schema.isMissingNode() && !isBinary && !method.equals("HEAD")) {
             try {
                 validate(schema, JSON.readTree(body), "the body");
