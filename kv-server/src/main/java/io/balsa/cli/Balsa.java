@@ -58,9 +58,13 @@ public final class Balsa implements StandardStreams {
 
     /**
      * Returns whether the standard streams are a terminal. Java 22 to 24 have a console even if they are redirected.
+     * Some CI systems give their jobs a terminal, but nobody answers there, and its output is a log.
      */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean hasTerminal() {
+        if (Boolean.parseBoolean(System.getenv("CI"))) {
+            return false;
+        }
         Console console = System.console();
         try {
             return console != null

@@ -3,6 +3,7 @@ package io.balsa.cli.history;
 import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;
+import io.balsa.cli.plan.ValueOptions;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
@@ -29,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
             "With --output json, prints one JSON object per key, with the fields 'type', 'key', 'before' and 'after'."
         },
         footerHeading = "%nExample:%n",
-        footer = {"  balsa diff --prefix config/ --from 57", "  balsa diff config/db --from 57 --to 60"})
+        footer = {"  balsa diff --prefix config/ --from 57", "  balsa diff config/db --from 57 --to 60 --values"})
 public final class DiffCommand extends ClientCommand {
     @Mixin
     private final KeySelection keys = new KeySelection();
@@ -49,8 +50,8 @@ public final class DiffCommand extends ClientCommand {
             description = "Revision or time to compare to. Default: the current revision")
     private Revision to = Revision.NOW;
 
-    @Option(names = "--keys-only", description = "Print the changed keys without their values.")
-    private boolean keysOnly;
+    @Mixin
+    private final ValueOptions values = new ValueOptions();
 
     @ParentCommand
     private @Nullable StandardStreams streams;
@@ -64,7 +65,7 @@ public final class DiffCommand extends ClientCommand {
         RevisionView first = from.view(client, err());
         RevisionView second = to.view(client, err());
         Differences differences = keys.compare(client, first, second);
-        DifferencePrinter printer = new DifferencePrinter(out(), options.json(), keysOnly);
+        DifferencePrinter printer = values.printer(out(), options.json(), Objects.requireNonNull(streams));
         long count = 0;
         for (Difference next = differences.next(); next != null && !out().checkError(); next = differences.next()) {
             printer.print(next);

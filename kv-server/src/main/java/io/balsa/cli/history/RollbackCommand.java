@@ -149,7 +149,7 @@ public final class RollbackCommand extends ClientCommand {
     private boolean prepare(
             BalsaClient client, Differences differences, long revision, boolean holdsFiles, WritePlan plan)
             throws IOException {
-        DifferencePrinter printer = review.printer(out(), options.json());
+        DifferencePrinter printer = review.printer(out(), options.json(), Objects.requireNonNull(streams));
         LeaseCheck leases = new LeaseCheck(client);
         for (Difference next = differences.next(); next != null; next = differences.next()) {
             if (keys.prefix() != null && Markers.isMarker(next.key())) {

@@ -4,6 +4,7 @@ import io.balsa.cli.support.Confirmation;
 import io.balsa.cli.support.StandardStreams;
 import java.io.IOException;
 import java.io.PrintWriter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options with which the user reviews and confirms a plan. Filled by picocli. */
@@ -14,15 +15,15 @@ public final class PlanOptions {
     @Option(names = "--dry-run", description = "Show the changes without applying them.")
     private boolean dryRun;
 
-    @Option(names = "--keys-only", description = "Print the changed keys without their values.")
-    private boolean keysOnly;
+    @Mixin
+    private final ValueOptions values = new ValueOptions();
 
     public boolean isDryRun() {
         return dryRun;
     }
 
-    public DifferencePrinter printer(PrintWriter out, boolean json) {
-        return new DifferencePrinter(out, json, keysOnly);
+    public DifferencePrinter printer(PrintWriter out, boolean json, StandardStreams streams) {
+        return values.printer(out, json, streams);
     }
 
     /** Throws {@link IllegalArgumentException} if a confirmation is needed, but cannot be requested. */

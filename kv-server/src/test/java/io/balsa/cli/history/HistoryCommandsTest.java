@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
@@ -207,6 +208,23 @@ final class HistoryCommandsTest {
     }
 
     @Test
+    void valuesArePrintedOnlyOnATerminalOrOnRequest() {
+        long from = put("quiet/deleted", "secret");
+        client.delete("quiet/deleted");
+        put("quiet/created", "secret");
+        String rollback = "rollback --prefix quiet/ --to " + from;
+        for (String command : List.of("diff --prefix quiet/ --from " + from, rollback + " --dry-run")) {
+            for (String format : List.of(command, command + " -o json")) {
+                assertThat(ok(format)).contains("quiet/created", "quiet/deleted").doesNotContain("secret");
+                assertThat(ok(format + " --values")).contains("secret");
+                assertThat(server.answer(format, () -> {}, "\n").out()).contains("secret");
+                assertThat(server.answer(format + " --keys-only", () -> {}, "\n").out()).doesNotContain("secret");
+            }
+        }
+        assertThat(ok(rollback + " --yes")).contains("rolled back 2 keys").doesNotContain("secret");
+    }
+
+    @Test
     void aDiffShowsChangedLinesAndEscapesControlCharacters() {
         put("diff/changed", "a\nb\nc\nd\ne\nf");
         put("diff/gone", "x");
@@ -215,7 +233,7 @@ final class HistoryCommandsTest {
         client.delete("diff/gone");
         put("diff/new\n", "\u001b[2J");
         long to = put("diff/rewritten", "same");
-        assertThat(ok("diff --prefix diff/ --from " + from)).isEqualTo("""
+        assertThat(ok("diff --prefix diff/ --values --from " + from)).isEqualTo("""
                 update diff/changed
                   @ 2 unchanged lines
                     c
@@ -229,7 +247,7 @@ final class HistoryCommandsTest {
                   + \\u001b[2J
                 3 keys changed from revision %d to %d
                 """.formatted(from, to));
-        assertThat(ok("diff diff/gone -o json --from " + to + " --to " + from))
+        assertThat(ok("diff diff/gone --values -o json --from " + to + " --to " + from))
                 .startsWith(
                         "{\"type\":\"create\",\"key\":\"diff/gone\",\"before\":null,\"after\":{\"key\":\"diff/gone\",\"value\":\"x\"");
         assertThat(server.run("diff --from 1").exit()).isEqualTo(2);
@@ -242,7 +260,7 @@ final class HistoryCommandsTest {
         Run unattended = server.run(rollback);
         assertThat(unattended.exit()).isEqualTo(2);
         assertThat(unattended.err()).contains("no terminal", "--yes");
-        assertThat(ok(rollback + " --dry-run --yes")).contains("  - bad\n  + good\nwould roll back 1 key");
+        assertThat(ok(rollback + " --dry-run --yes --values")).contains("  - bad\n  + good\nwould roll back 1 key");
         for (String answer : new String[] {"n\n", "\n", "", "yesterday\n"}) {
             assertThat(server.answer(rollback, () -> {}, answer).exit())
                     .as(answer)

@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 final class Git {
     static final String DIRECTORY = ".git";
 
+    /** The exit code of {@code check-ignore} for a name that is not ignored. */
+    private static final int NO_MATCH = 1;
+
     private Git() {}
 
     static boolean isInRepository(Path directory) {
@@ -44,10 +47,25 @@ final class Git {
         return list(directory, "--others", "--ignored", "--exclude-standard");
     }
 
+    /** Returns whether a rule covers the directory or all names in it, by asking about a name that no rule has. */
+    static boolean ignoresEverything(Path directory) throws IOException {
+        return !run(directory, NO_MATCH, List.of("check-ignore", "--no-index", "any name at all"))
+                .isEmpty();
+    }
+
     private static Set<String> list(Path directory, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("ls-files", "-z"));
+        arguments.addAll(List.of(options));
+        return Arrays.stream(run(directory, 0, arguments).split("\0", -1))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the output, or throws if the exit code is above {@code exitCodeMax}. */
+    private static String run(Path directory, int exitCodeMax, List<String> arguments) throws IOException {
         // The repository's configuration could name any program as its monitor.
-        List<String> command = new ArrayList<>(List.of("git", "-c", "core.fsmonitor=", "ls-files", "-z"));
-        command.addAll(List.of(options));
+        List<String> command = new ArrayList<>(List.of("git", "-c", "core.fsmonitor="));
+        command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
         if (!builder.environment().containsKey("GIT_WORK_TREE")) {
             // In a hook, these would make Git take the directory for the top of the working tree.
@@ -60,14 +78,12 @@ final class Git {
             git.getOutputStream().close();
             FutureTask<byte[]> message = new FutureTask<>(errors::readAllBytes);
             new Thread(message, "git-errors").start();
-            String names = new String(output.readAllBytes(), UTF_8);
-            if (git.waitFor() != 0) {
+            String text = new String(output.readAllBytes(), UTF_8);
+            if (git.waitFor() > exitCodeMax) {
                 throw new IOException("git failed in " + directory + ": "
                         + new String(message.get(), UTF_8).strip().replaceAll("\\s+", " "));
             }
-            return Arrays.stream(names.split("\0", -1))
-                    .filter(name -> !name.isEmpty())
-                    .collect(Collectors.toSet());
+            return text;
         } catch (ExecutionException unreadable) {
             throw new IOException("git failed in " + directory, unreadable);
         } catch (InterruptedException interrupted) {

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -145,11 +146,11 @@ final class PushChanges {
     }
 
     /** Prints the changes, but not the values of excluded and {@code hidden} keys. */
-    void print(DifferencePrinter printer, Set<Key> hidden) throws IOException {
+    void print(DifferencePrinter printer, Predicate<Key> hidden) throws IOException {
         for (Decision decision : decisions) {
             String reason = decision.skipReason();
             boolean isHidden = EXCLUDED.equals(reason)
-                    || hidden.contains(decision.difference().key());
+                    || hidden.test(decision.difference().key());
             DifferencePrinter chosen = isHidden ? printer.withoutValues() : printer;
             if (reason == null) {
                 chosen.print(decision.difference());

@@ -3,7 +3,6 @@ package io.balsa.cli.files.push;
 import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;
-import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.IncompleteChange;
 import io.balsa.cli.plan.Markers;
 import io.balsa.cli.plan.PlanOptions;
@@ -27,8 +26,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +50,7 @@ import picocli.CommandLine.ParentCommand;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa push config --prefix config --exclude '*.md' --dry-run",
-            "  balsa push config --prefix config --tracked --prune --yes --keys-only"
+            "  balsa push config --prefix config --tracked --prune --yes"
         })
 public final class PushCommand extends ClientCommand {
     static final String ATOMIC_LIMIT = WritePlan.KEYS_MAX + " changed files, " + (WritePlan.WRITTEN_BYTES_MAX >> 20)
@@ -91,6 +90,12 @@ public final class PushCommand extends ClientCommand {
                             + " every tracked path must be present or excluded.")
     private boolean tracked;
 
+    @Option(
+            names = "--include-ignored",
+            description = "Also push the files that Git ignores. Without it, they stop the push, unless all of DIR is"
+                    + " ignored. It is also needed in a repository that Git cannot read.")
+    private boolean includeIgnored;
+
     @Mixin
     private final PlanOptions review = new PlanOptions();
 
@@ -127,11 +132,12 @@ public final class PushCommand extends ClientCommand {
         if (prune) {
             requirePresent(source.absentPaths());
         }
+        Predicate<Key> hidden = IgnoredFiles.check(source, includeIgnored || tracked);
         List<KeyValue> stored = target.list(client);
         PushChanges changes = new PushChanges(target, exclusions, prune);
         changes.compare(stored, source.files());
         Markers markers = changes.takeOver(stored, CommandText.of(line()), this::warn);
-        printChanges(changes, source);
+        changes.print(review.printer(out(), options.json(), Objects.requireNonNull(streams)), hidden);
         skipped = changes.skipped();
         changes.addTo(plan);
         writer.useMarkersIfNeeded(markers);
@@ -151,31 +157,6 @@ public final class PushCommand extends ClientCommand {
                     + " --prune could delete its keys; check out all files and submodules, or use 'git rm'; to push the"
                     + " rest, run: " + CommandText.of(line()).with("--exclude", patterns));
         }
-    }
-
-    /** Prints the changes, without the contents of any file that Git may ignore. */
-    private void printChanges(PushChanges changes, SourceDirectory source) throws IOException {
-        DifferencePrinter printer = review.printer(out(), options.json());
-        Set<Key> ignored = Set.of();
-        try {
-            ignored = source.ignoredByGit();
-        } catch (IOException failure) {
-            warn("cannot find out which files Git ignores, so no contents are shown: " + failure.getMessage());
-            printer = printer.withoutValues();
-        }
-        List<Key> keys = source.files().stream()
-                .map(KeyValue::key)
-                .filter(ignored::contains)
-                .toList();
-        if (keys.size() == source.files().size()) {
-            // The user has named an ignored directory, such as a build's output.
-            changes.print(printer.withoutValues(), ignored);
-            warn("Git ignores all of these files, so their contents are not shown");
-            return;
-        }
-        changes.print(printer, ignored);
-        keys.forEach(key -> warn("Git ignores the file for '" + Values.escaped(key.toString())
-                + "'; use --tracked or --exclude to leave it out"));
     }
 
     private void warn(String text) {

@@ -154,6 +154,11 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
         return keys;
     }
 
+    /** Returns whether Git would ignore any new file here, as in a build's output. */
+    boolean isIgnoredAsAWhole() throws IOException {
+        return repositories.contains(root) && Git.ignoresEverything(root);
+    }
+
     @Override
     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
         if (isSkipped(directory, true)) {

@@ -49,36 +49,58 @@ final class GitTest extends SharedServer {
                 .toList();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--yes", "--dry-run"})
+    void anIgnoredFileStopsThePush(String mode) {
+        Run run = push(mode, "--values").exits(4);
+        assertThat(run.err())
+                .contains("Git ignores the file for 'p/link/.env' and 1 more", "--tracked", "--include-ignored");
+        assertThat(run.out()).isEmpty();
+        assertThat(keys()).isEmpty();
+    }
+
     @Test
-    void ignoredFilesAreStoredButNamedAndNeverPrinted() {
+    void anExcludedIgnoredFileDoesNotStopThePush() {
+        push("--yes", "--exclude", ".env").exits(0);
+        assertThat(keys()).containsExactly("p/link/a", "p/sub/a", "p/untracked");
+    }
+
+    @Test
+    void includedIgnoredFilesAreStoredButNeverPrinted() {
         server.put("p/old", "former");
-        Run run = push("--yes", "--prune").exits(0);
+        Run run = push("--yes", "--prune", "--include-ignored", "--values").exits(0);
         assertThat(keys()).containsExactly("p/link/.env", "p/link/a", "p/sub/.env", "p/sub/a", "p/untracked");
-        assertThat(run.err().lines()).hasSize(2).allMatch(line -> line.matches(".*Git ignores .*/.env'.*"));
         assertThat(run.out()).contains("+ 2", "- former").doesNotContain("secret");
     }
 
     @Test
     void trackedPushesOnlyWhatGitTracksAndPrunesTheRestWithoutPrintingIt() {
-        push("--yes").exits(0);
-        Run run = push("--yes", "--tracked", "--prune").exits(0);
+        push("--yes", "--include-ignored").exits(0);
+        Run run = push("--yes", "--tracked", "--prune", "--values").exits(0);
         assertThat(keys()).containsExactly("p/link/a", "p/sub/a");
         assertThat(run.err()).isEmpty();
         assertThat(run.out()).contains("delete p/sub/.env").doesNotContain("secret");
     }
 
-    @Test
-    void directoryThatIsIgnoredAsAWholeGetsOneWarning() throws IOException {
-        write(".gitignore", "build/\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"build/", "build/config", "build/config/*"})
+    void aDirectoryThatIsIgnoredAsAWholeIsPushedWithoutPrintingIt(String rule) throws IOException {
+        write(".gitignore", rule + "\n");
         write("build/config/a", "secret");
         write("build/config/b", "secret");
         server.put("p/old", "secret");
-        Run run = server.start("push", directory.resolve("build/config"), "--prune", "--yes")
+        Run run = server.start("push", directory.resolve("build/config"), "--prune", "--yes", "--values")
                 .exits(0);
         assertThat(run.out())
                 .contains("create p/a", "create p/b", "delete p/old")
                 .doesNotContain("secret");
-        assertThat(run.err().lines()).singleElement().asString().contains("Git ignores all");
+    }
+
+    @Test
+    void aDirectoryThatOnlyHasAnIgnoredFileIsNotIgnoredAsAWhole() throws IOException {
+        write("local/.env", "secret");
+        server.start("push", directory.resolve("local"), "--yes").exits(4).prints("ignores the file for 'p/.env'");
+        assertThat(keys()).isEmpty();
     }
 
     @Test
@@ -86,11 +108,7 @@ final class GitTest extends SharedServer {
         write("config/nested/.gitignore", "key\n");
         write("config/nested/key", "secret");
         assertThat(shell("git init -q config/nested")).isZero();
-        assertThat(push("--dry-run")
-                        .exits(0)
-                        .prints("ignores the file for 'p/nested/key'")
-                        .out())
-                .doesNotContain("secret");
+        push("--yes", "--exclude", ".env").exits(4).prints("ignores the file for 'p/nested/key'");
     }
 
     @Test
@@ -161,13 +179,12 @@ final class GitTest extends SharedServer {
     }
 
     @Test
-    void noContentsAreShownIfGitRejectsTheRepository() throws IOException {
+    void aRepositoryThatGitRejectsNeedsTheOptionAndShowsNoContents() throws IOException {
         write(".git/config", "[invalid");
         server.put("p/old", "former");
-        assertThat(push("--yes", "--prune")
-                        .exits(0)
-                        .prints("no contents are shown")
-                        .out())
+        push("--yes", "--prune").exits(4).prints("cannot find out which files Git ignores");
+        assertThat(keys()).containsExactly("p/old");
+        assertThat(push("--yes", "--prune", "--include-ignored", "--values").exits(0).out())
                 .contains("create p/sub/.env", "delete p/old")
                 .doesNotContain("secret", "former");
     }

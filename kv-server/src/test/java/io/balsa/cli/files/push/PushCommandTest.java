@@ -9,6 +9,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.ListQuery;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class PushCommandTest extends SharedServer {
         write("same", "1");
         write("sub/port", "6432");
 
-        assertThat(push("--yes").exits(0).out().lines())
+        assertThat(push("--yes", "--values").exits(0).out().lines())
                 .containsExactly(
                         "update p/host",
                         "  - manual",
@@ -111,13 +112,17 @@ final class PushCommandTest extends SharedServer {
     }
 
     @Test
-    void keysOnlyHidesValuesInBothFormats() throws IOException {
+    void valuesAreHiddenWithoutATerminal() throws IOException {
         server.put("p/a", "secret1", "p/extra", "secret2");
         write("a", "secret3");
-        assertThat(push("--dry-run", "--keys-only").exits(0).out())
-                .contains("update p/a")
+        assertThat(push("--dry-run", "--prune").exits(0).out())
+                .contains("update p/a", "delete p/extra")
                 .doesNotContain("secret");
-        assertThat(push("--yes", "--keys-only", "-o", "json").exits(0).out())
+        assertThat(server.start(InputStream.nullInputStream(), true, "push", directory, "--dry-run")
+                        .exits(0)
+                        .out())
+                .contains("- secret1", "+ secret3");
+        assertThat(push("--yes", "-o", "json").exits(0).out())
                 .contains("{\"type\":\"summary\",\"changes\":1,\"skipped\":1,\"transactions\":1,\"applied\":true")
                 .doesNotContain("secret");
     }
