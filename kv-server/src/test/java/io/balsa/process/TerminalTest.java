@@ -44,7 +44,9 @@ final class TerminalTest {
                     + cluster.server("n1").http();
             assertThat(onTerminal(push, false)).contains("+ secret");
             assertThat(onTerminal(push, true)).contains("create p/a").doesNotContain("secret");
-            assertThat(onTerminal(push + " | cat", false)).contains("create p/a").doesNotContain("secret");
+            assertThat(onTerminal(push + " | cat", false))
+                    .contains("create p/a")
+                    .doesNotContain("secret");
         }
     }
 }

@@ -215,10 +215,14 @@ final class HistoryCommandsTest {
         String rollback = "rollback --prefix quiet/ --to " + from;
         for (String command : List.of("diff --prefix quiet/ --from " + from, rollback + " --dry-run")) {
             for (String format : List.of(command, command + " -o json")) {
-                assertThat(ok(format)).contains("quiet/created", "quiet/deleted").doesNotContain("secret");
+                assertThat(ok(format))
+                        .contains("quiet/created", "quiet/deleted")
+                        .doesNotContain("secret");
                 assertThat(ok(format + " --values")).contains("secret");
                 assertThat(server.answer(format, () -> {}, "\n").out()).contains("secret");
-                assertThat(server.answer(format + " --keys-only", () -> {}, "\n").out()).doesNotContain("secret");
+                assertThat(server.answer(format + " --keys-only", () -> {}, "\n")
+                                .out())
+                        .doesNotContain("secret");
             }
         }
         assertThat(ok(rollback + " --yes")).contains("rolled back 2 keys").doesNotContain("secret");

@@ -149,8 +149,8 @@ final class PushChanges {
     void print(DifferencePrinter printer, Predicate<Key> hidden) throws IOException {
         for (Decision decision : decisions) {
             String reason = decision.skipReason();
-            boolean isHidden = EXCLUDED.equals(reason)
-                    || hidden.test(decision.difference().key());
+            boolean isHidden =
+                    EXCLUDED.equals(reason) || hidden.test(decision.difference().key());
             DifferencePrinter chosen = isHidden ? printer.withoutValues() : printer;
             if (reason == null) {
                 chosen.print(decision.difference());

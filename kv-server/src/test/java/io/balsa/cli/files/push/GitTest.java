@@ -184,7 +184,9 @@ final class GitTest extends SharedServer {
         server.put("p/old", "former");
         push("--yes", "--prune").exits(4).prints("cannot find out which files Git ignores");
         assertThat(keys()).containsExactly("p/old");
-        assertThat(push("--yes", "--prune", "--include-ignored", "--values").exits(0).out())
+        assertThat(push("--yes", "--prune", "--include-ignored", "--values")
+                        .exits(0)
+                        .out())
                 .contains("create p/sub/.env", "delete p/old")
                 .doesNotContain("secret", "former");
     }
