@@ -53,7 +53,7 @@ final class JobStore {
         this.record = empty;
     }
 
-    private static String prefix(String election) {
+    static String prefix(String election) {
         return "balsa/jobs/" + election + "/";
     }
 
