@@ -115,10 +115,10 @@ final class TransferTest {
                         + "\"skipped\":1,\"conflicts\":0}\n");
         assertThat(etcd.err()).contains("skipping 1 key with a lease");
         assertThat(server.contents()).isEqualTo(Samples.COMMON);
-        server.client.put("other", "x");
+        long revision = server.client.put("other", "x").modRevision();
         Result export = server.balsa("export", "--prefix", "app/").succeeded();
-        assertThat(export.out()).isEqualTo(Samples.read("balsa.jsonl"));
-        assertThat(export.err()).contains("not a snapshot");
+        String end = "\"keys\":4,\"revision\":" + revision + "}";
+        assertThat(export.out()).isEqualTo(Samples.read("balsa.jsonl").replace("\"keys\":4}", end));
         assertThat(server.load(Samples.read("consul.json")).succeeded().out()).contains("2 created", "4 unchanged");
         assertThat(server.load(server.balsa("list", "-o", "json").out())
                         .succeeded()

@@ -70,7 +70,7 @@ final class PushCommandTest extends SharedServer {
         write("sub/a", "1");
         write(".git/config", "secret");
         write("sub/.git", "gitdir: elsewhere");
-        push("--yes").exits(0);
+        push("--yes", "--include-ignored").exits(0);
         assertThat(stored()).containsExactly("p/sub/a=1");
     }
 
@@ -104,6 +104,8 @@ final class PushCommandTest extends SharedServer {
         server.client.put("p/leased", "1", CallOption.ttl(Duration.ofHours(1)));
         write(".git/HEAD", "");
         assertRejected("contains no files");
+        Files.delete(directory.resolve(".git/HEAD"));
+        Files.delete(directory.resolve(".git"));
         write("a", "1");
         assertThat(push("--yes").exits(0).out()).contains("skip p/old");
         assertThat(stored()).contains("p/old=1");
@@ -236,7 +238,7 @@ final class PushCommandTest extends SharedServer {
             Files.delete(link);
         }
         Files.createSymbolicLink(link, Path.of("sub"));
-        push("--yes").exits(0);
+        push("--yes", "--include-ignored").exits(0);
         assertThat(stored()).containsExactly("p/link/a=1", "p/sub/a=1");
     }
 
