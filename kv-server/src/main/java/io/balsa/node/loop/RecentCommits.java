@@ -27,6 +27,9 @@ final class RecentCommits {
     private long sampleIndex;
     private long sampleNanos;
 
+    /** Whether this server was paused while it led the term of the last report. */
+    private boolean wasPausedAsLeader;
+
     RecentCommits(Timeouts timeouts) {
         gapNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(GAP_MILLIS_MIN, timeouts.electionMillisMax()));
     }
@@ -41,8 +44,10 @@ final class RecentCommits {
             trustedFromNanos = nowNanos;
             sampleNanos = nowNanos;
             lastOldIndex = isSelf ? 0 : index;
-        } else if (nowNanos - reportNanos > gapNanos) {
-            // A leader sees its own commits as they happen.
+            wasPausedAsLeader = false;
+        } else if (nowNanos - reportNanos > gapNanos || (wasPausedAsLeader && !isSelf)) {
+            // A leader sees its own commits as they happen, but not those of a successor that it does not know yet.
+            wasPausedAsLeader = isSelf;
             trustedFromNanos = isSelf ? nowNanos : nowNanos + DRAIN_NANOS;
             lastOldIndex = Math.max(lastOldIndex, reportIndex);
         }

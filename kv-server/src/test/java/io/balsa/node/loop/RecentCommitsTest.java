@@ -76,6 +76,25 @@ final class RecentCommitsTest {
     }
 
     @Test
+    void pausedLeaderDoesNotTrustWhatItsSuccessorCommittedMeanwhile() {
+        commits.leaderCommitted(1, 10, true, now);
+        now += 15_000_000_000L;
+        commits.leaderCommitted(1, 10, true, now);
+        report(5, 20);
+        assertThat(isRecent(20)).isFalse();
+        report(1_000, 21);
+        assertThat(isRecent(20)).isFalse();
+        assertThat(isRecent(21)).isTrue();
+    }
+
+    @Test
+    void leaderThatWasNotPausedTrustsItsSuccessor() {
+        commits.leaderCommitted(1, 10, true, now);
+        report(50, 12);
+        assertThat(isRecent(12)).isTrue();
+    }
+
+    @Test
     void newLeaderTrustsItsOwnCommitsImmediately() {
         report(0, 10);
         now += 30_000_000_000L;
