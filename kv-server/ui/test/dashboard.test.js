@@ -121,7 +121,7 @@ test('a change that somebody else overtook is shown, and nothing is replaced uns
   await put('raced', 'theirs');
   await page.getByText('This key changed while you were editing it.').waitFor();
   await page.getByRole('button', { name: 'Save' }).click();
-  await page.getByText('Not saved: another client changed this key.').waitFor();
+  await page.getByText('Not saved: another client changed the key.').waitFor();
   assert.equal(await page.locator('pre.value').innerText(), 'theirs');
   assert.equal(await page.getByLabel('New value').inputValue(), 'mine');
   assert.equal(await valueOf('raced'), 'theirs');

@@ -225,7 +225,7 @@ test('a user without grants sees no data', async () => {
     keys: 'You do not have permission to read any keys.',
     [`keys?key=${KEY}`]: 'Could not load the key',
     locks: 'You do not have permission to view these locks.',
-    [`locks?name=${LOCK}`]: 'Could not update this view',
+    [`locks?name=${LOCK}`]: 'You do not have permission to view this lock.',
   })) {
     const tab = await openAs('none', view);
     await shows(tab, [phrase], /-value|Loading/);

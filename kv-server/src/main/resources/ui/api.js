@@ -1,12 +1,12 @@
 /** HTTP client for the API. It sends requests only to the server that served this page. */
 
 import { parse, percentEncode } from './binary.js';
-import { token } from './token.js';
+import { isWellFormed, token } from './token.js';
 
 const BASE = new URL('../', document.baseURI);
 const SILENCE_MILLIS_MAX = 15_000;
 
-/** An error response from the server. */
+/** An error response from the server, or from a proxy. */
 export class Refused extends Error {
   /**
    * @param {number} status
@@ -16,12 +16,12 @@ export class Refused extends Error {
     super(body.detail ?? `the server returned status ${status}`);
     this.status = status;
     this.code = body.code ?? 'unknown';
-    /** Whether the outcome is unknown, so that a write may have been applied despite the error. */
-    this.isUnknown = body.outcome === 'unknown';
+    /** Whether a write may have been applied despite the error. Only the server can rule that out, and a proxy cannot. */
+    this.isUnknown = body.outcome !== 'not_applied';
   }
 }
 
-/** A network failure or a timeout, as opposed to an error response. */
+/** A network failure, a timeout or an unreadable response, as opposed to an error response. */
 export class Silent extends Error {}
 
 /** @typedef {Record<string, string | number | true | null | undefined>} Parameters */
@@ -47,7 +47,7 @@ export function query(parameters) {
 export async function send(path, parameters, request) {
   const headers = new Headers(request.headers);
   const own = token();
-  if (own) {
+  if (own && isWellFormed(own)) {
     headers.set('Authorization', `Bearer ${own}`);
   }
   const asked = query(parameters);
@@ -61,7 +61,7 @@ export async function send(path, parameters, request) {
     dispatchEvent(new Event('stranger')); // The token was revoked, or authentication has been enabled.
   }
   if (!response.ok) {
-    throw new Refused(response.status, await response.json().catch(() => ({})));
+    throw new Refused(response.status, await response.json().catch(() => null) ?? {});
   }
   return response;
 }
@@ -76,11 +76,24 @@ export async function get(path, parameters = {}) {
   return bodyOf(await send(path, parameters, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) }));
 }
 
+/** @typedef {{ access: Access, cluster: string | null }} Session the user's permissions, and the UUID of the cluster */
+
+/** @returns {Promise<Session>} */
+export async function getSession() {
+  const response = await send('v1/access', {}, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) });
+  return { access: await bodyOf(response), cluster: response.headers.get('Raft-Cluster') };
+}
+
 /** @param {Response} response */
 async function bodyOf(response) {
-  return parse(await response.text().catch(() => {
+  const body = await response.text().catch(() => {
     throw new Silent('the server is not responding');
-  }));
+  });
+  try {
+    return parse(body);
+  } catch {
+    throw new Silent('the response is not from a Balsa server');
+  }
 }
 
 /**
@@ -94,9 +107,11 @@ async function bodyOf(response) {
  */
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
+  // A browser resends even a POST if a reused connection breaks. Without this key, the write would conflict with itself.
+  const id = crypto.getRandomValues(new Uint32Array(4)).join('-');
   // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. Another site cannot send this
   // content type without a CORS preflight, so the server accepts the request as same-origin even if a proxy changes the Host
   // header.
-  const request = { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
+  const request = { method: 'POST', headers: { ...headers, 'Idempotency-Key': id, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   return bodyOf(await send('v1/kv', { ...parameters, forward: true, method }, request));
 }

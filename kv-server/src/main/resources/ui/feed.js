@@ -1,9 +1,9 @@
-/** A live feed of the latest changes under a prefix, newest first. */
+/** A live feed of the latest changes under a prefix, newest first. It shows no times: events carry none, and may arrive late. */
 
 import { Refused } from './api.js';
 import { changes } from './changes.js';
 import { el, text } from './dom.js';
-import { keyName, number, time } from './format.js';
+import { keyName, number } from './format.js';
 import { linkTo } from './place.js';
 import { preview } from './value.js';
 
@@ -54,7 +54,7 @@ function entry(change, prefix) {
   const what = change.type === 'put' ? (change.version === 1 ? 'created' : 'updated') : change.expired ? 'expired' : 'deleted';
   return el(
     'li', { class: change.type },
-    el('time', {}, time(new Date())),
+    el('span', { class: 'revision' }, `revision ${number(change.revision)}`),
     el('span', { class: 'what' }, what),
     el('a', { href: linkTo('keys', { prefix, key: change.key }) }, keyName(change.key, 120)),
     el('span', { class: 'preview' }, change.type === 'put' ? preview(change) : ''),

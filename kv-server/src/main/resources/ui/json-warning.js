@@ -4,16 +4,16 @@ import { el, fill } from './dom.js';
 
 /**
  * @param {HTMLTextAreaElement} area
- * @param {HTMLButtonElement} save the Save button, which is labelled “Save anyway” while the warning is visible
+ * @param {import('./confirm-button.js').ConfirmButton} save the Save button, which is labelled “Save anyway” while the warning is visible
  */
 export function jsonWarning(area, save) {
   const node = el('p', { class: 'notice', role: 'alert', hidden: true });
-  let label = save.textContent;
+  let label = save.node.textContent;
 
   function dismiss() {
     if (!node.hidden) {
       node.hidden = true;
-      save.textContent = label;
+      save.node.textContent = label;
     }
   }
 
@@ -32,10 +32,10 @@ export function jsonWarning(area, save) {
         dismiss();
         return true;
       }
-      fill(node, el('strong', {}, 'Not saved: the stored value is JSON, but your edit is not valid JSON. '), error);
+      fill(node, el('strong', {}, 'The stored value is JSON, but your edit is not valid JSON. '), error);
       node.hidden = false;
-      label = save.textContent;
-      save.textContent = 'Save anyway';
+      label = save.node.textContent;
+      save.ask('Save anyway');
       return false;
     },
   };

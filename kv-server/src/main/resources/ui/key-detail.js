@@ -3,25 +3,28 @@
 import { Refused } from './api.js';
 import { el, fill } from './dom.js';
 import { bytes, keyName, number } from './format.js';
+import { KeyActions } from './key-actions.js';
 import { keyEditor } from './key-editor.js';
 import { KeyVersions } from './key-versions.js';
 import { may } from './rights.js';
-import { forgetEdits } from './unsaved.js';
-import { showValue, sizeOf, whyNotEdited } from './value.js';
-import { read, remove } from './writing.js';
+import { showValue, sizeOf } from './value.js';
+import { describe, read, remove, revisionOf } from './writing.js';
 
 /** @typedef {import('./live.js').Reader} Reader */
 
 export class KeyDetail {
-  /** @type {KeyValue | null | undefined} undefined until the key has been read, and null if the key does not exist */
+  /** @type {import('./writing.js').Seen} undefined until the key has been read */
   #item;
   /** @type {ReturnType<typeof keyEditor> | null} */
   #editor = null;
+  #outcome = el('div');
   #content = el('div');
+  #actions = new KeyActions((item) => this.#edit(item), (seen) => this.#remove(seen));
   #title;
   #versions;
   #live;
   #key;
+  #mayRead;
   #mayWrite;
 
   /**
@@ -33,17 +36,19 @@ export class KeyDetail {
   constructor(live, key, access, close) {
     this.#live = live;
     this.#key = key;
+    this.#mayRead = may(access, 'read', key);
     this.#mayWrite = may(access, 'write', key);
     this.#title = el('h2', { tabindex: -1 }, keyName(key));
     this.#versions = new KeyVersions(live, key, this.#mayWrite);
+    this.#actions.node.hidden = true;
     const closeButton = el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc'));
-    this.node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, closeButton, this.#title, this.#content, this.#versions.node);
+    this.node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, closeButton, this.#title, this.#outcome, this.#content, this.#actions.node, this.#versions.node);
     void this.#reload().then(() => this.#title.focus());
   }
 
   /** @param {Reader} reader */
   async refresh(reader) {
-    const revision = await this.#load(reader);
+    const revision = this.#mayRead ? await this.#load(reader) : null;
     if (revision !== null) {
       await this.#versions.refresh(reader, revision);
     }
@@ -60,7 +65,7 @@ export class KeyDetail {
       const now = await read(this.#key, reader);
       if (this.#editor) {
         this.#editor.changed(now);
-      } else if (this.#item === undefined || now?.modRevision !== this.#item?.modRevision) {
+      } else if (revisionOf(now) !== revisionOf(this.#item)) {
         this.#show(now);
       }
       return now?.modRevision ?? 0;
@@ -68,9 +73,7 @@ export class KeyDetail {
       // A forbidden or invalid key concerns only this pane. It then shows no data, so the rest of the view is still current.
       const isRejected = !this.#editor && failure instanceof Refused && failure.status < 500 && failure.status !== 429;
       if (isRejected || (!this.#editor && this.#item === undefined)) {
-        this.#item = undefined;
-        fill(this.#content, el('p', { role: 'alert' }, `Could not load the key: ${/** @type {Error} */ (failure).message}.`));
-        this.#versions.node.hidden = true;
+        this.#showProblem(/** @type {Error} */ (failure).message);
       }
       if (isRejected) {
         return null;
@@ -82,69 +85,75 @@ export class KeyDetail {
   /** Shows the key without waiting for a poll, and then starts one, which loads its versions. */
   async #reload() {
     this.#item = undefined;
-    await this.#live.run((reader) => this.#load(reader));
+    if (this.#mayRead) {
+      await this.#live.run((reader) => this.#load(reader));
+    } else if (this.#mayWrite) {
+      fill(this.#content, el('p', { class: 'note' }, 'You have write-only access to this key. Setting a value replaces any current value, and removes its expiry.'));
+      this.#actions.update(undefined);
+      this.#actions.node.hidden = false;
+    } else {
+      this.#showProblem('you do not have permission to read it');
+    }
     this.#live.poll();
+  }
+
+  /** @param {string} why */
+  #showProblem(why) {
+    this.#item = undefined;
+    fill(this.#content, el('p', { role: 'alert' }, `Could not load the key: ${why}.`));
+    this.#actions.node.hidden = this.#versions.node.hidden = true;
   }
 
   /** @param {KeyValue | null} item */
   #show(item) {
     this.#item = item;
     this.#versions.node.hidden = false;
-    const edit = () => this.#edit(item);
+    this.#actions.node.hidden = !this.#mayWrite;
+    this.#actions.update(item);
     if (!item) {
-      fill(this.#content, el('p', {}, 'This key does not exist.'), this.#mayWrite && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create key'));
+      fill(this.#content, el('p', {}, 'This key does not exist.'));
       return;
     }
     const value = el('div');
     showValue(value, item);
-    const actions = this.#mayWrite ? actionBar(item, edit, (shown) => this.#remove(shown)) : el('p', { class: 'note' }, 'You have read-only access to this key.');
-    fill(this.#content, value, facts(item), actions);
+    fill(this.#content, value, facts(item), !this.#mayWrite && el('p', { class: 'note' }, 'You have read-only access to this key.'));
   }
 
-  /** @param {KeyValue} shown */
-  async #remove(shown) {
-    const result = await remove(shown);
-    await this.#reload();
-    if (result.is !== 'done') {
-      const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
-      this.#content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The key may or may not have been deleted: ' : 'Not deleted: '), `${why}.`));
+  /** @param {KeyValue | undefined} seen */
+  async #remove(seen) {
+    fill(this.#outcome);
+    const result = await remove(this.#key, seen);
+    if (result.is === 'done') {
+      this.#acknowledge('Deleted.');
+    } else {
+      fill(this.#outcome, el('p', { class: 'notice', role: 'alert' }, ...describe(result, 'key', 'deleted')));
     }
+    await this.#reload();
   }
 
-  /** @param {KeyValue | null} item */
+  /**
+   * Reports a successful write to a user who cannot see its effect.
+   *
+   * @param {string} message
+   */
+  #acknowledge(message) {
+    fill(this.#outcome, !this.#mayRead && el('p', { role: 'status' }, message));
+  }
+
+  /** @param {import('./writing.js').Seen} item */
   #edit(item) {
-    this.#editor = keyEditor(this.#key, item, () => {
-      forgetEdits();
+    this.#editor = keyEditor(this.#key, item, (isSaved) => {
       this.#editor = null;
+      if (isSaved) {
+        this.#acknowledge('Saved.');
+      }
       void this.#reload().then(() => this.#title.focus());
     });
+    fill(this.#outcome);
     fill(this.#content, this.#editor.node);
-    this.#versions.node.hidden = true;
+    this.#actions.node.hidden = this.#versions.node.hidden = true;
     this.#editor.focus();
   }
-}
-
-/**
- * @param {KeyValue} item
- * @param {() => void} edit
- * @param {(item: KeyValue) => Promise<void>} removeIt
- */
-function actionBar(item, edit, removeIt) {
-  const reason = whyNotEdited(item);
-  const bar = el('div', { class: 'actions' });
-  const ask = () => {
-    const sure = el('button', { type: 'button', class: 'danger', onclick: () => void removeIt(item) }, 'Confirm delete');
-    fill(bar, sure, el('button', { type: 'button', onclick: offer }, 'Cancel'));
-    sure.focus();
-  };
-  const offer = () => fill(
-    bar,
-    !reason && el('button', { type: 'button', class: 'main', 'data-key': 'e', onclick: edit }, 'Edit'),
-    el('button', { type: 'button', onclick: ask }, 'Delete'),
-    reason && el('span', { class: 'note' }, reason),
-  );
-  offer();
-  return bar;
 }
 
 /** @param {KeyValue} item */

@@ -3,79 +3,83 @@
  * the current value.
  */
 
+import { ConfirmButton } from './confirm-button.js';
 import { el, fill } from './dom.js';
 import { number } from './format.js';
 import { jsonWarning } from './json-warning.js';
-import { confirmDiscard, trackEdits } from './unsaved.js';
+import { confirmDiscard, forgetEdits, trackEdits } from './unsaved.js';
 import { showValue, withLineEnds } from './value.js';
-import { put } from './writing.js';
+import { describe, put, revisionOf } from './writing.js';
 
 /**
  * @param {string} key
- * @param {KeyValue | null} item the stored key, or null if the key does not exist yet
- * @param {() => void} done called after saving or cancelling
+ * @param {import('./writing.js').Seen} item
+ * @param {(isSaved: boolean) => void} done called after saving or cancelling
  */
 export function keyEditor(key, item, done) {
   let seen = item;
-  const area = textArea(item?.value ?? '', done);
-  const save = el('button', { class: 'main' }, 'Save');
-  const notice = el('div', { class: 'notice', role: 'alert', hidden: true });
+  const save = new ConfirmButton('main', 'Save', submit);
+  // The first click of a double click on Save may move this button under the pointer.
+  const cancel = el('button', { type: 'button', onclick: (/** @type {MouseEvent} */ event) => event.detail <= 1 && finish(false) }, 'Cancel');
+  const area = textArea(item?.value ?? '', save.node, cancel);
+  const outcome = el('div', { class: 'notice', role: 'alert', hidden: true });
+  const change = el('p', { class: 'notice', role: 'alert', hidden: true });
   const warning = jsonWarning(area, save);
-  const form = el(
-    'form', { class: 'editor', onsubmit: (/** @type {Event} */ event) => {
-      event.preventDefault();
-      void submit();
-    } },
-    notice,
+  const node = el(
+    'div', { class: 'editor' },
+    outcome,
+    change,
     el('label', { for: 'editor' }, item ? 'New value' : 'Value'),
     area,
     warning.node,
-    el('div', { class: 'actions' }, save, el('button', { type: 'button', onclick: done }, 'Cancel'), el('span', { class: 'note' }, el('kbd', {}, 'Ctrl'), ' ', el('kbd', {}, 'Enter'), ' to save')),
+    el('div', { class: 'actions' }, save.node, cancel, el('span', { class: 'note' }, el('kbd', {}, 'Ctrl'), ' ', el('kbd', {}, 'Enter'), ' to save')),
   );
 
+  /** @param {boolean} isLocked whether to reject input, which would be lost when the editor closes */
+  function lock(isLocked) {
+    area.readOnly = cancel.disabled = isLocked;
+  }
+
+  /** @param {boolean} isSaved */
+  function finish(isSaved) {
+    lock(true);
+    forgetEdits(area);
+    done(isSaved);
+  }
+
   async function submit() {
-    if (!warning.allows(seen)) {
+    if (area.readOnly || !warning.allows(seen ?? null)) {
       return;
     }
-    save.disabled = true;
-    const result = await put(key, seen, withLineEnds(area.value, item));
-    save.disabled = false;
+    lock(true);
+    const result = await put(key, seen, withLineEnds(area.value, item ?? null));
     if (result.is === 'done') {
-      done();
-    } else if (result.is === 'overtaken') {
-      overtaken(result.now);
-    } else {
-      tell(el('p', {}, el('strong', {}, result.is === 'refused' ? 'Not saved: ' : 'The value may or may not have been saved: '), `${result.why}.`));
-    }
-  }
-
-  /** @param {Node[]} words */
-  function tell(...words) {
-    fill(notice, ...words);
-    notice.hidden = false;
-  }
-
-  /** @param {KeyValue | null} now */
-  function overtaken(now) {
-    if (now === null && seen === null) {
+      finish(true);
       return;
     }
-    seen = now;
-    save.textContent = now ? 'Overwrite with my value' : 'Recreate key';
-    tell(...theirs(now));
+    lock(false);
+    fill(outcome, el('p', {}, ...describe(result, 'value', 'saved')), result.now !== undefined && theirs(result.now, item));
+    outcome.hidden = false;
+    if (result.now !== undefined) {
+      seen = result.now;
+      change.hidden = true;
+      save.ask(seen ? 'Overwrite with my value' : 'Recreate key');
+    }
   }
 
   return {
-    node: form,
+    node,
     focus: () => area.focus(),
     /**
-     * Warns as soon as another client changes the key, so that the user knows before saving.
+     * Warns as soon as the key changes, so that the user knows before saving.
      *
      * @param {KeyValue | null} now
      */
     changed(now) {
-      if ((now?.modRevision ?? 0) !== (seen?.modRevision ?? 0) && !save.disabled) {
-        tell(el('p', {}, el('strong', {}, 'This key changed while you were editing it. '), 'When you save, you can review the new value before overwriting it.'));
+      const isChanged = revisionOf(now) !== revisionOf(seen);
+      if (!area.readOnly && isChanged === change.hidden) {
+        fill(change, el('strong', {}, 'This key changed while you were editing it. '), 'When you save, you can review the change before overwriting it.');
+        change.hidden = !isChanged;
       }
     },
   };
@@ -83,14 +87,19 @@ export function keyEditor(key, item, done) {
 
 /**
  * @param {string} value
- * @param {() => void} cancel
+ * @param {HTMLButtonElement} save
+ * @param {HTMLButtonElement} cancel
  */
-function textArea(value, cancel) {
+function textArea(value, save, cancel) {
   const area = el('textarea', { id: 'editor', rows: 8, spellcheck: 'false', autocomplete: 'off', onkeydown: (/** @type {KeyboardEvent} */ event) => {
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      area.form?.requestSubmit();
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !event.repeat) {
+      save.click();
     } else if (event.key === 'Escape') {
-      cancelByKey(event, cancel);
+      event.stopPropagation();
+      // Asks for confirmation, because Escape, unlike the Cancel button, is easily pressed by accident.
+      if (!event.repeat && !cancel.disabled && confirmDiscard()) {
+        cancel.click();
+      }
     }
   } });
   area.value = value;
@@ -99,24 +108,14 @@ function textArea(value, cancel) {
 }
 
 /**
- * Asks for confirmation before discarding edits, because Escape, unlike the Cancel button, is easily pressed by accident.
- *
- * @param {KeyboardEvent} event
- * @param {() => void} cancel
+ * @param {KeyValue | null} now
+ * @param {import('./writing.js').Seen} original the key when the editor was opened
  */
-function cancelByKey(event, cancel) {
-  event.stopPropagation();
-  if (confirmDiscard()) {
-    cancel();
+function theirs(now, original) {
+  if (!now) {
+    return el('p', {}, `Your value is below.${original?.lease ? ' If you recreate the key, it will not expire.' : ''}`);
   }
-}
-
-/** @param {KeyValue | null} now */
-function theirs(now) {
   const value = el('div');
-  if (now) {
-    showValue(value, now);
-  }
-  const words = now ? `The current value (revision ${number(now.modRevision)}) is shown below, followed by your edit.` : 'The key was deleted. Your value is below.';
-  return [el('p', {}, el('strong', {}, 'Not saved: another client changed this key. '), words), value];
+  showValue(value, now);
+  return el('div', {}, el('p', {}, `The current value (revision ${number(now.modRevision)}) is shown below, followed by your edit.`), value);
 }

@@ -64,7 +64,7 @@ export function keyList(live, prefix) {
  */
 function row({ key, item }, prefix) {
   const value = el('span', { class: 'preview' });
-  const rest = key.slice(prefix.lastIndexOf('/') + 1);
+  const rest = key.slice(prefix.lastIndexOf('/') + 1) || key; // A key may be named like its folder.
   const link = el('a', { href: item ? linkTo('keys', { prefix, key }) : linkTo('keys', { prefix: key }), 'data-name': key }, el('span', { class: 'name' }, keyName(rest)), value);
   const node = el('li', { class: item ? 'key' : 'folder' }, link);
   let revision = item?.modRevision;

@@ -29,6 +29,8 @@ export class KeyVersions {
   #loadedAt = null;
   /** @type {boolean | null} whether history is on, or null if this is not known yet */
   #isEnabled = null;
+  /** @type {number | undefined} the history's oldest revision when the versions were loaded */
+  #oldest;
   #reloadsLeft = 0;
   #pending = Promise.resolve();
 
@@ -69,17 +71,22 @@ export class KeyVersions {
    * @param {number} modRevision
    */
   async #loadNewest(reader, modRevision) {
-    const { enabled } = /** @type {{ enabled: boolean }} */ (await reader.get('v1/history'));
+    const { enabled, oldest } = /** @type {{ enabled: boolean, oldest?: number }} */ (await reader.get('v1/history'));
     if (enabled !== this.#isEnabled) {
       this.#isEnabled = enabled;
       this.#loaded = this.#loadedAt = null;
+      this.#list = el('ol');
       fill(this.node, this.#heading, ...(enabled ? [this.#outcome, this.#list, this.#footer] : [hint()]));
     }
     const isChanged = modRevision !== this.#loadedAt;
     const lacksTime = this.#reloadsLeft > 0 && this.#loaded?.items[0]?.time === undefined;
-    if (enabled && (isChanged || lacksTime)) {
+    if (enabled && (isChanged || lacksTime || oldest !== this.#oldest)) {
       this.#reloadsLeft = isChanged ? RELOADS_FOR_TIME : this.#reloadsLeft - 1;
-      this.#show(withOlder(await this.#fetchPage(reader, null), this.#loaded));
+      const first = await this.#fetchPage(reader, null);
+      // New versions must not push an open row, which may hold a confirmation, off the list.
+      const keepsOlder = (this.#loaded?.items.length ?? 0) > PAGE_SIZE || this.#list.querySelector('[open]') !== null;
+      this.#show(keepsOlder ? withOlder(first, this.#loaded) : first);
+      this.#oldest = oldest;
       this.#loadedAt = reader.isStale ? null : modRevision;
     }
   }
@@ -123,8 +130,8 @@ export class KeyVersions {
 }
 
 /**
- * Returns the reloaded first page, followed by the older versions that the user has already loaded. Returns only the first page
- * if there could be a gap between the two.
+ * Returns the reloaded first page, followed by the older versions that are already loaded and not compacted. Returns only the
+ * first page if there could be a gap between the two.
  *
  * @param {VersionPage} first
  * @param {VersionPage | null} loaded
@@ -132,8 +139,13 @@ export class KeyVersions {
  */
 function withOlder(first, loaded) {
   const last = first.items.at(-1)?.revision ?? 0;
-  const isContinued = loaded && loaded.items.length > PAGE_SIZE && first.more && loaded.items.some(({ revision }) => revision === last);
-  return isContinued ? { ...loaded, items: [...first.items, ...loaded.items.filter(({ revision }) => revision < last)] } : first;
+  if (!loaded || !first.more || !loaded.items.some(({ revision }) => revision === last)) {
+    return first;
+  }
+  const items = [...first.items, ...loaded.items.filter(({ revision }) => revision < last)];
+  // The history ends with the version that was current at its oldest revision.
+  const end = items.findIndex(({ revision }) => revision <= first.oldest);
+  return { ...loaded, oldest: first.oldest, ...(end < 0 ? { items } : { items: items.slice(0, end + 1), more: false }) };
 }
 
 /** @param {VersionPage} page the last page */

@@ -48,7 +48,7 @@ function press(key) {
     return true;
   }
   const view = document.querySelectorAll('header nav a')[Number(key) - 1];
-  const target = view ?? document.querySelector(`[data-key="${CSS.escape(key)}"]`);
+  const target = view ?? document.querySelector(`[data-key="${CSS.escape(key)}"]:not([hidden], [hidden] *)`);
   if (target instanceof HTMLInputElement) {
     target.select();
     target.focus();

@@ -6,7 +6,7 @@ import { keyName } from './format.js';
 import { KeyDetail } from './key-detail.js';
 import { keyList } from './key-list.js';
 import { here, linkTo } from './place.js';
-import { grantsWith, mayAllUnder } from './rights.js';
+import { grantsWith, may, mayAllUnder } from './rights.js';
 
 /** The minimum interval between refreshes that are triggered by changes. */
 const SOON_MILLIS = 300;
@@ -121,24 +121,28 @@ function crumbs(prefix) {
 }
 
 /**
- * Shows links to the prefixes and single keys that the user may read. Replaces the key list if the user lacks permission to read
- * all keys under the requested prefix.
+ * Shows links to the prefixes and single keys that the user may read or write. Replaces the key list if the user lacks permission
+ * to read all keys under the requested prefix.
  *
  * @param {Access} access
  * @param {string} prefix
  */
 function granted(access, prefix) {
-  const { prefixes, keys } = grantsWith(access, ['read']);
+  const readable = grantsWith(access, ['read']);
+  const writable = grantsWith(access, ['write']);
   const isBelow = (/** @type {string} */ name) => name.startsWith(prefix);
-  const isShown = [...prefixes, ...keys].some(isBelow) ? isBelow : () => true;
-  const name = (/** @type {string} */ one) => el('span', { class: 'name' }, keyName(one));
-  const folders = prefixes.filter(isShown).map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, name(one))));
-  const singles = keys.filter(isShown).map((key) => el('li', { class: 'key' }, el('a', { href: linkTo('keys', { prefix: prefix || null, key }), 'data-name': key }, name(key))));
-  const group = (/** @type {string} */ title, /** @type {Element[]} */ items) => items.length > 0 && el('div', {}, el('p', { class: 'note' }, title), el('ul', { class: 'keys' }, ...items));
+  const isShown = [readable, writable].some(({ prefixes, keys }) => [...prefixes, ...keys].some(isBelow)) ? isBelow : () => true;
+  const name = (/** @type {string} */ one) => el('span', { class: 'name' }, keyName(one) || 'All keys');
+  const folder = (/** @type {string} */ one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, name(one)));
+  const single = (/** @type {string} */ key) => el('li', { class: 'key' }, el('a', { href: linkTo('keys', { prefix: prefix || null, key }), 'data-name': key }, name(key)));
+  const group = (/** @type {string} */ title, /** @type {string[]} */ names, /** @type {typeof folder} */ item) =>
+    names.some(isShown) && el('div', {}, el('p', { class: 'note' }, title), el('ul', { class: 'keys' }, ...names.filter(isShown).map(item)));
   return el(
     'div', { class: 'granted' },
-    folders.length + singles.length === 0 && el('p', { class: 'note' }, 'You do not have permission to read any keys.'),
-    group('You can read keys with these prefixes:', folders),
-    group('You can read these keys:', singles),
+    readable.prefixes.length + readable.keys.length === 0 && el('p', { class: 'note' }, 'You do not have permission to read any keys.'),
+    group('You can read keys with these prefixes:', readable.prefixes, folder),
+    group('You can read these keys:', readable.keys, single),
+    group('To write a key with one of these prefixes, enter its name and select “Open or create”:', writable.prefixes.filter((one) => !mayAllUnder(access, 'read', one)), folder),
+    group('You can write these keys:', writable.keys.filter((key) => !may(access, 'read', key)), single),
   );
 }

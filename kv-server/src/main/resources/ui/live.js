@@ -63,6 +63,16 @@ export class Live {
   #isPolling = false;
   #again = false;
   #stopped = new AbortController();
+  #isValid;
+  #wasValid = true;
+
+  /**
+   * @param {() => Promise<boolean>} isValid called with each poll; returns whether the view was built for the current permissions
+   *   and cluster. While it was not, the view is not polled.
+   */
+  constructor(isValid) {
+    this.#isValid = isValid;
+  }
 
   /**
    * Runs a task immediately and then periodically, while the page is visible. Polls never overlap.
@@ -128,7 +138,7 @@ export class Live {
       this.#onOutdated(new Silent());
     }, OVERDUE_MILLIS);
     this.#isPolling = true;
-    await this.run(this.#task);
+    await Promise.all([this.run(() => this.#validate()), this.#wasValid && this.run(this.#task)]);
     this.#isPolling = false;
     clearTimeout(overdue);
     if (problems === this.#problems) {
@@ -141,6 +151,14 @@ export class Live {
     } else {
       this.#timer = setTimeout(() => this.poll(), EVERY_MILLIS);
     }
+  }
+
+  async #validate() {
+    const isValid = await this.#isValid();
+    if (!isValid || !this.#wasValid) {
+      this.#problem('Your permissions or the cluster have changed. This view reloads when you close the editor.');
+    }
+    this.#wasValid = isValid;
   }
 
   /** @param {string} reason */

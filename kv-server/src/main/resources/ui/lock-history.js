@@ -15,13 +15,18 @@ const FAILURES = new Map([
 /**
  * @param {import('./live.js').Live} live
  * @param {string} name
+ * @param {boolean} isPermitted
  */
-export function lockHistoryView(live, name) {
+export function lockHistoryView(live, name, isPermitted) {
   const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
   const items = el('ol', { class: 'timeline' });
   fill(live.root, el('section', { class: 'lock-history' }, el('a', { href: linkTo('locks') }, 'All locks'), el('h1', {}, `Holders of ${keyName(name)}`), note, items));
 
   live.start(async (reader) => {
+    if (!isPermitted) {
+      text(note, 'You do not have permission to view this lock.');
+      return;
+    }
     /** @type {LockHistory} */
     const { holders, server, completeSince } = await reader.get('v1/lock-history', { name });
     rows(items, holders, (hold) => String(hold.fence), holdRow);

@@ -5,16 +5,18 @@
 
 import { Refused } from './api.js';
 import { el, fill, rows, text } from './dom.js';
-import { counted, duration, keyName, line, list } from './format.js';
+import { counted, duration, keyName, line, list, number } from './format.js';
 import { currentText } from './live.js';
 import { lockHistoryView } from './lock-history.js';
 import { here, linkTo } from './place.js';
-import { grantsWith } from './rights.js';
+import { grantsWith, may } from './rights.js';
 
 /** The most prefixes, and the most single names, that the view loads. Each costs one request per poll. */
 const GRANTS_MAX = 16;
 /** The most waiters that the server includes in a list of locks. */
 const WAITERS_MAX = 10;
+/** The most locks for which the view counts a longer queue. Each costs one request per poll. */
+const COUNTED_MAX = 8;
 
 /** @typedef {{ prefixes: string[], names: string[], isTruncated: boolean }} Scope the locks that the view requests */
 
@@ -25,7 +27,7 @@ const WAITERS_MAX = 10;
 export function locksView(live, access) {
   const name = here().parameters.get('name');
   if (name) {
-    lockHistoryView(live, name);
+    lockHistoryView(live, name, may(access, 'read', name) || may(access, 'lock', name));
     return;
   }
   const prefix = here().parameters.get('prefix') ?? '';
@@ -40,7 +42,9 @@ export function locksView(live, access) {
       ...scope.prefixes.map((one) => reader.get('v1/locks', { prefix: one, queue: true })),
       ...scope.names.map((one) => singleLock(reader, one)),
     ]);
-    const locks = pages.flatMap((page) => page.items);
+    const listed = pages.flatMap((page) => page.items);
+    const crowded = listed.filter((lock) => lock.queueIsLonger && lock.queue.length <= WAITERS_MAX).slice(0, COUNTED_MAX);
+    const locks = (await Promise.all(listed.map(async (lock) => (crowded.includes(lock) ? (await singleLock(reader, lock.name)).items : lock)))).flat();
     rows(items, locks, (lock) => lock.name, lockRow);
     currentText(note, words(locks, pages.some((page) => page.more), prefix, scope), locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
   });
@@ -62,7 +66,7 @@ function scopeOf(access, prefix) {
 }
 
 /**
- * Reads one lock, in the form of a list. A grant for a single name does not permit listing it as a prefix.
+ * Reads one lock with up to 1,000 waiters, in the form of a list. A grant for a single name does not permit listing it as a prefix.
  *
  * @param {import('./live.js').Reader} reader
  * @param {string} name
@@ -72,7 +76,7 @@ async function singleLock(reader, name) {
   try {
     /** @type {HeldLock} */
     const lock = await reader.get('v1/locks', { name, queue: true });
-    return { items: [{ ...lock, queue: lock.queue.slice(0, WAITERS_MAX), queueIsLonger: lock.queue.length > WAITERS_MAX }], more: false };
+    return { items: [lock], more: false };
   } catch (failure) {
     // A granted key may be binary, or too long for a lock name.
     if (failure instanceof Refused && (failure.code === 'not_held' || failure.status === 400 || failure.status === 413)) {
@@ -120,8 +124,9 @@ function lockRow() {
       text(holder, lock.value ? line(lock.value) : 'Held (no holder value; set one with --value)');
       const rest = `${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`;
       currentText(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${rest}`, `Fencing token ${rest}`);
-      rows(queue, lock.queue, (place) => String(place.lease), placeRow);
-      text(more, lock.queueIsLonger ? 'Additional waiters are not shown.' : '');
+      rows(queue, lock.queue.slice(0, WAITERS_MAX), (place) => String(place.lease), placeRow);
+      const total = `${lock.queueIsLonger ? 'more than ' : ''}${number(lock.queue.length)}`;
+      text(more, lock.queueIsLonger || lock.queue.length > WAITERS_MAX ? `Showing the first ${WAITERS_MAX} of ${total} waiters.` : '');
     },
   };
 }

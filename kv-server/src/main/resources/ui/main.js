@@ -1,6 +1,6 @@
 /** The entry point: shows the view that the URL selects, or the sign-in form if authentication is required. */
 
-import { Refused, Silent, get } from './api.js';
+import { Refused, Silent, getSession } from './api.js';
 import { clusterView } from './cluster-view.js';
 import { el, fill } from './dom.js';
 import { listenToKeys, showHelp } from './keyboard.js';
@@ -13,6 +13,7 @@ import { setTitle, showClusterName } from './title.js';
 import { keepToken, token } from './token.js';
 import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 
+/** @typedef {import('./api.js').Session} Session */
 /** @typedef {{ stop?: () => void, close?: () => void, follow?: () => boolean }} View `follow` returns whether the view handled a URL change */
 
 /** @type {Record<string, (live: Live, access: Access) => View | void>} */
@@ -30,21 +31,27 @@ let shows = 0;
 
 async function show() {
   const turn = ++shows;
-  const { view } = here();
-  const name = view in VIEWS ? view : 'cluster';
-  const access = await accessNow();
-  if (turn !== shows) {
-    return;
+  const session = await sessionNow();
+  if (turn === shows) {
+    render(session);
   }
+}
+
+/** @param {Session | null} session */
+function render(session) {
+  const turn = ++shows;
+  const { view } = here();
+  const name = Object.hasOwn(VIEWS, view) ? view : 'cluster';
   live?.stop();
   shown?.stop?.();
   shown = null;
-  if (!access) {
+  if (!session) {
     setTitle('No response');
     fill(main, el('h1', {}, 'This server is not responding'), el('p', {}, 'Retrying automatically.'));
     setTimeout(() => turn === shows && void show(), AGAIN_MILLIS);
     return;
   }
+  const { access } = session;
   markView(name);
   void showClusterName();
   showWho(access);
@@ -52,15 +59,32 @@ async function show() {
     signIn(main, () => void show());
     return;
   }
-  live = new Live();
+  live = new Live(() => follow(session, turn));
   fill(main, live.warning, live.root);
   shown = VIEWS[name]?.(live, access) ?? null;
 }
 
-/** Returns the current user's permissions, or null if the request fails. */
-async function accessNow() {
+/**
+ * Rebuilds the view if the permissions or the cluster have changed, unless that would discard edits.
+ *
+ * @param {Session} session the session for which the view was built
+ * @param {number} turn
+ * @returns {Promise<boolean>} whether the session is unchanged
+ */
+async function follow(session, turn) {
+  const now = await getSession();
+  // A server that has just started may not know its cluster yet.
+  const isSame = JSON.stringify(now.access) === JSON.stringify(session.access) && [session.cluster, 'none'].includes(now.cluster);
+  if (!isSame && turn === shows && !hasUnsavedEdits()) {
+    render(now);
+  }
+  return isSame;
+}
+
+/** Returns the current session, or null if the request fails. */
+async function sessionNow() {
   try {
-    return await /** @type {Promise<Access>} */ (get('v1/access'));
+    return await getSession();
   } catch (failure) {
     if (failure instanceof Refused || failure instanceof Silent) {
       return null;

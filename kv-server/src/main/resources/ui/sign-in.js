@@ -18,7 +18,7 @@ export function signIn(root, done) {
         done();
       } },
       el('h1', {}, 'Sign in'),
-      token() ? el('p', { class: 'notice', role: 'alert' }, 'This token is not valid. It may have expired or been revoked.') : el('p', {}, 'This cluster requires authentication.'),
+      token() ? el('p', { class: 'notice', role: 'alert' }, 'This token is not valid. It may have been copied incorrectly, or have expired or been revoked.') : el('p', {}, 'This cluster requires authentication.'),
       el('label', { for: 'token' }, 'Token'),
       input,
       el('button', { class: 'main' }, 'Sign in'),

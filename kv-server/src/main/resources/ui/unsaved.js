@@ -8,8 +8,9 @@ export function trackEdits(area) {
   editor = { area, original: area.value };
 }
 
-export function forgetEdits() {
-  editor = null;
+/** @param {HTMLTextAreaElement} area a slow save may finish after the user has opened another editor */
+export function forgetEdits(area) {
+  editor = editor?.area === area ? null : editor;
 }
 
 export function hasUnsavedEdits() {

@@ -1,11 +1,12 @@
 /** The row for one version of a key. It shows the changes made in that version, and a button that restores the version. */
 
+import { ConfirmButton } from './confirm-button.js';
 import { diff } from './diff.js';
 import { el, fill, text } from './dom.js';
 import { exactTime, number } from './format.js';
 import { currentText } from './live.js';
 import { preview, showValue } from './value.js';
-import { restore } from './writing.js';
+import { describe, restore } from './writing.js';
 
 /**
  * @typedef {object} Context
@@ -49,12 +50,12 @@ export function versionRow(initial, mayWrite, finished) {
   function confirm(target) {
     isConfirming = true;
     const seen = context.current; // The restore succeeds only if the key still has this version, which the diff below shows.
-    const sure = el('button', { type: 'button', class: 'main', onclick: async () => {
-      sure.disabled = true;
+    const sure = new ConfirmButton('main', 'Confirm restore', async () => {
+      cancel.disabled = true;
       const result = await restore(seen, target);
       details.open = false;
       finished(report(result, target));
-    } }, 'Confirm restore');
+    });
     const cancel = el('button', { type: 'button', onclick: () => {
       render();
       summary.focus();
@@ -65,9 +66,10 @@ export function versionRow(initial, mayWrite, finished) {
       el('p', { class: 'note' }, seen ? `Restoring changes the current value (revision ${number(seen.modRevision)}) as follows:` : 'Restoring creates the key with this value:'),
       diff(seen, target),
       expiry && el('p', { class: 'note' }, expiry),
-      el('div', { class: 'actions' }, sure, cancel),
+      el('div', { class: 'actions' }, sure.node, cancel),
     );
-    sure.focus();
+    sure.ask();
+    sure.node.focus();
   }
 
   return {
@@ -120,6 +122,5 @@ function report(result, target) {
   if (result.is === 'done') {
     return el('p', { class: 'note', role: 'status' }, `Restored the value of revision ${number(target.modRevision)} as a new version.`);
   }
-  const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
-  return el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The version may or may not have been restored: ' : 'Not restored: '), `${why}.`);
+  return el('p', { class: 'notice', role: 'alert' }, ...describe(result, 'version', 'restored'));
 }

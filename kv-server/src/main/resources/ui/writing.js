@@ -1,17 +1,32 @@
 /**
- * Conditional writes of one key. Each write is conditional on the revision that the user saw, so it never overwrites another
- * client's change.
+ * Writes of one key, and their outcomes. A write is conditional on the revision that the user saw, so it never overwrites another
+ * client's change unasked.
  */
 
 import { Refused, Silent, get, write } from './api.js';
+import { el } from './dom.js';
 import { bytesOf } from './value.js';
 
 /**
- * @typedef {{ is: 'done' }
- *   | { is: 'overtaken', now: KeyValue | null }
- *   | { is: 'unknown', why: string }
- *   | { is: 'refused', why: string }} Result `now` is the key after a conflicting write, or null if it was deleted
+ * The key as the user saw it: null if it did not exist, or undefined for a write that applies to any version.
+ *
+ * @typedef {KeyValue | null | undefined} Seen
  */
+/**
+ * A write that was certainly not applied (`refused`), or may have been (`unknown`). `now` is present if the key is known to differ
+ * from what the user saw, and null if it no longer exists.
+ *
+ * @typedef {{ is: 'refused' | 'unknown', why: string, now?: KeyValue | null }} Failure
+ */
+/** @typedef {{ is: 'done' } | Failure} Result */
+
+/**
+ * For each key whose last write has an unknown outcome, the revision on which that write was conditional. The rejection of a retry
+ * proves nothing about that write, which may even be the cause of the rejection.
+ *
+ * @type {Map<string, number | undefined>}
+ */
+const unsettled = new Map();
 
 /**
  * Reads a key. Returns null if it does not exist.
@@ -35,7 +50,7 @@ export async function read(key, reader = { get }) {
  * Writes the value if the key is unchanged. A key that is attached to a lease keeps that lease.
  *
  * @param {string} key
- * @param {KeyValue | null} seen the version that the user saw, or null to require that the key does not exist
+ * @param {Seen} seen
  * @param {string} value
  */
 export function put(key, seen, value) {
@@ -46,7 +61,7 @@ export function put(key, seen, value) {
  * Restores an earlier version by writing its value again, provided that the key has not changed since the user saw it. The server
  * rejects the write if that version's lease has ended.
  *
- * @param {KeyValue | null} seen the version that the user saw, or null to require that the key does not exist
+ * @param {KeyValue | null} seen
  * @param {KeyValue} version
  */
 export function restore(seen, version) {
@@ -54,65 +69,104 @@ export function restore(seen, version) {
   return attempt(version.key, seen, version.value, () => write('PUT', { key: version.key, lease: version.lease }, condition(seen), body));
 }
 
-/** @param {KeyValue} seen */
-export function remove(seen) {
-  return attempt(seen.key, seen, null, () => write('DELETE', { key: seen.key }, condition(seen)));
+/**
+ * @param {string} key
+ * @param {KeyValue | undefined} seen
+ */
+export function remove(key, seen) {
+  return attempt(key, seen, null, () => write('DELETE', { key }, condition(seen)));
 }
 
 /**
- * @param {KeyValue | null} seen
+ * Describes a failed write in a sentence.
+ *
+ * @param {Failure} failure
+ * @param {string} subject such as “key”
+ * @param {string} verb such as “deleted”
+ */
+export function describe({ is, why }, subject, verb) {
+  return [el('strong', {}, is === 'refused' ? `Not ${verb}: ` : `The ${subject} may or may not have been ${verb}: `), `${why}.`];
+}
+
+/**
+ * Returns the key's revision, 0 if it does not exist, or undefined if it was not seen.
+ *
+ * @param {Seen} seen
+ */
+export function revisionOf(seen) {
+  return seen === null ? 0 : seen?.modRevision;
+}
+
+/**
+ * @param {Seen} seen
  * @returns {Record<string, string>}
  */
 function condition(seen) {
-  return seen ? { 'If-Match': `"${seen.modRevision}"` } : { 'If-None-Match': '*' };
+  return seen ? { 'If-Match': `"${seen.modRevision}"` } : seen === null ? { 'If-None-Match': '*' } : {};
 }
 
 /**
  * @param {string} key
- * @param {KeyValue | null} seen
+ * @param {Seen} seen
  * @param {string | null} wanted the new value, or null for a delete
  * @param {() => Promise<{ deleted?: number }>} change
  * @returns {Promise<Result>}
  */
 async function attempt(key, seen, wanted, change) {
+  const failure = await failureOf(change);
+  if (!failure) {
+    unsettled.delete(key);
+    return { is: 'done' };
+  }
+  const isRetry = unsettled.has(key) && (seen === undefined || unsettled.get(key) === revisionOf(seen));
+  const isUnknown = failure.isUnknown || isRetry;
+  const now = seen !== undefined && (isUnknown || failure.mayBeConflict) ? await readIfChanged(key, seen) : undefined;
+  const changed = now === undefined ? {} : { now };
+  if (!isUnknown) {
+    return { is: 'refused', why: now ? 'another client changed the key' : now === null ? 'the key was deleted, or has expired' : failure.why, ...changed };
+  }
+  if (wanted === null ? now === null : now?.value === wanted && now.version === (seen?.version ?? 0) + 1) {
+    unsettled.delete(key);
+    return { is: 'done' };
+  }
+  // Even another client's value proves nothing, because it may have replaced ours.
+  unsettled.set(key, revisionOf(seen));
+  const why = failure.isUnknown ? failure.why : `the outcome of an earlier attempt is unknown, and this one was rejected (${failure.why})`;
+  return { is: 'unknown', why: now === undefined ? why : `${why}. The key has ${now ? 'changed' : 'been deleted'} since`, ...changed };
+}
+
+/**
+ * Sends a write, and returns null if it was applied.
+ *
+ * @param {() => Promise<{ deleted?: number }>} change
+ */
+async function failureOf(change) {
   try {
-    const answer = await change();
-    return answer.deleted === 0 ? { is: 'overtaken', now: await read(key) } : { is: 'done' };
+    return (await change()).deleted === 0 ? { why: 'the key does not exist', isUnknown: false, mayBeConflict: true } : null;
   } catch (failure) {
-    if (failure instanceof Refused && failure.code === 'precondition_failed') {
-      return { is: 'overtaken', now: await read(key) };
-    }
-    if (failure instanceof Silent || (failure instanceof Refused && failure.isUnknown)) {
-      return find(key, seen, wanted, failure.message);
-    }
     if (failure instanceof Refused) {
-      return { is: 'refused', why: failure.message };
+      return { why: failure.message, isUnknown: failure.isUnknown, mayBeConflict: ['precondition_failed', 'lease_not_found'].includes(failure.code) };
+    }
+    if (failure instanceof Silent) {
+      return { why: failure.message, isUnknown: true, mayBeConflict: false };
     }
     throw failure;
   }
 }
 
 /**
- * Reads the key to find out whether a write with an unknown outcome was applied. The outcome stays unknown if the key is
- * unchanged or cannot be read.
+ * Reads a key. Returns undefined if it is unchanged, or cannot be read.
  *
  * @param {string} key
  * @param {KeyValue | null} seen
- * @param {string | null} wanted
- * @param {string} why
- * @returns {Promise<Result>}
  */
-async function find(key, seen, wanted, why) {
+async function readIfChanged(key, seen) {
   try {
     const now = await read(key);
-    if ((now?.modRevision ?? 0) === (seen?.modRevision ?? 0)) {
-      return { is: 'unknown', why };
-    }
-    const isOurs = wanted === null ? now === null : now?.value === wanted && now.version === (seen?.version ?? 0) + 1;
-    return isOurs ? { is: 'done' } : { is: 'overtaken', now };
+    return revisionOf(now) === revisionOf(seen) ? undefined : now;
   } catch (failure) {
     if (failure instanceof Refused || failure instanceof Silent) {
-      return { is: 'unknown', why };
+      return undefined;
     }
     throw failure;
   }
