@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 const script = need('CLUSTER_SCRIPT');
-const directory = need('CLUSTER_DIR');
+export const directory = need('CLUSTER_DIR');
 const basePort = Number(need('CLUSTER_PORT'));
 
 /** The retry limit. Attempts are 100 ms apart, so this allows at least 30 s, which a heavily loaded machine may need. */
@@ -20,9 +20,13 @@ function need(name) {
   return value;
 }
 
-/** @param {string[]} command the arguments for the cluster script, such as `kill n1` */
+/**
+ * Runs the cluster script, and returns its output.
+ *
+ * @param {string[]} command the arguments, such as `kill n1`
+ */
 export async function cluster(...command) {
-  await run(script, ['--dir', directory, ...command]);
+  return (await run(script, ['--dir', directory, ...command])).stdout;
 }
 
 /** @param {string} id a server ID, such as `n1` */
