@@ -135,12 +135,16 @@ test('a page with status 200 in place of the response leaves the outcome unknown
   await tab.close();
 });
 
-test('a rejection by the server is still definite behind nginx', async () => {
+test('a rejection by the server is definite, until the next attempt starts', async () => {
   const tab = await prepare('rejected');
   await tab.edit('mine');
   await put('rejected', 'theirs');
   await tab.button('Save').click();
   await tab.button('Overwrite with my value').waitFor();
   assert.deepEqual(await tab.denials(), ['Not saved']);
+  const sent = new Promise((resolve) => void (fault = resolve));
+  await tab.button('Overwrite with my value').click();
+  await sent;
+  assert(await tab.page.getByText('Not saved').isHidden());
   await tab.close();
 });

@@ -52,6 +52,7 @@ export function keyEditor(key, item, done) {
       return;
     }
     lock(true);
+    outcome.hidden = true; // It does not apply to this attempt.
     const result = await put(key, seen, withLineEnds(area.value, item ?? null));
     if (result.is === 'done') {
       finish(true);

@@ -115,7 +115,7 @@ export class KeyVersions {
     const newest = page.items[0];
     const current = newest?.type === 'put' ? newest : null;
     const contexts = page.items.map((version, i) => ({ version, older: page.items[i + 1], current }));
-    rows(this.#list, contexts, ({ version }) => String(version.revision), (context) => versionRow(context, this.#mayWrite, (message) => this.#finished(message)));
+    rows(this.#list, contexts, ({ version }) => String(version.revision), (context) => versionRow(context, this.#mayWrite, () => fill(this.#outcome), (message) => this.#finished(message)));
     const more = el('button', { type: 'button', class: 'quiet', onclick: () => this.#live.run((reader) => this.#enqueue(() => this.#loadOlder(reader))) }, 'Show older versions');
     fill(this.#footer, page.more ? more : startNote(page));
   }

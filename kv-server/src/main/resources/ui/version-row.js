@@ -18,9 +18,10 @@ import { describe, restore } from './writing.js';
 /**
  * @param {Context} initial
  * @param {boolean} mayWrite
+ * @param {() => void} started called before an attempt to restore the version
  * @param {(message: Node) => void} finished called with the outcome after an attempt to restore the version
  */
-export function versionRow(initial, mayWrite, finished) {
+export function versionRow(initial, mayWrite, started, finished) {
   let context = initial;
   let isConfirming = false;
   const { version } = initial;
@@ -52,6 +53,7 @@ export function versionRow(initial, mayWrite, finished) {
     const seen = context.current; // The restore succeeds only if the key still has this version, which the diff below shows.
     const sure = new ConfirmButton('main', 'Confirm restore', async () => {
       cancel.disabled = true;
+      started();
       const result = await restore(seen, target);
       details.open = false;
       finished(report(result, target));
