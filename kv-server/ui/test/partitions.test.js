@@ -75,10 +75,10 @@ test('a leader is partitioned during a delete, and then rejects writes', async (
   await deleting.page.getByText('The key may or may not have been deleted').waitFor();
   await saving.page.getByText('This server cannot reach a leader.').waitFor();
   await saving.button('Save').click();
-  await saving.page.getByText('Not saved:').waitFor();
+  await saving.page.getByText('may or may not have been saved').waitFor();
   await heal();
   await deleting.page.locator('.view:not(.outdated)').waitFor();
-  assert.deepEqual(await deleting.denials(), []);
+  assert.deepEqual([...await deleting.denials(), ...await saving.denials()], []);
   assert.equal(await valueOf('edited'), 'first');
   await deleting.close();
   await saving.close();

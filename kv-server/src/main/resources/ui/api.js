@@ -16,8 +16,11 @@ export class Refused extends Error {
     super(body.detail ?? `the server returned status ${status}`);
     this.status = status;
     this.code = body.code ?? 'unknown';
-    /** Whether a write may have been applied despite the error. Only the server can rule that out, and a proxy cannot. */
-    this.isUnknown = body.outcome !== 'not_applied';
+    /**
+     * Whether a write may have been applied despite the error. Only the server can rule that out, and a proxy cannot. Nor can a
+     * server that is busy or has no leader, because it may have rejected a copy that the browser has resent.
+     */
+    this.isUnknown = body.outcome !== 'not_applied' || status === 429 || status >= 500;
   }
 }
 

@@ -35,7 +35,7 @@ final class OutputErrorsTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @ParameterizedTest
-    @ValueSource(strings = {"get k", "get k --raw", "get k -o json", "list --limit 3", "put k v", "get --help"})
+    @ValueSource(strings = {"get k", "get k --raw", "get k -o json", "list --limit 1", "put k v", "get --help"})
     void lostOutputExitsWithSixAndNamesTheCause(String command) {
         terminal.respond(200, "{" + ENTRY + "," + PAGE + ",\"revision\":57}");
         assertThat(run(FULL_DISK, command)).isEqualTo(6);
@@ -50,7 +50,7 @@ final class OutputErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"list", "list -o json", "del --prefix g --dry-run"})
+    @ValueSource(strings = {"list --scan", "list --scan -o json", "del --prefix g --dry-run"})
     void closedPipeEndsAListingQuietly(String command) throws IOException {
         terminal.respondOnce("{" + PAGE + "}");
         terminal.respond(200, "{\"items\":[],\"more\":false}");
