@@ -303,13 +303,13 @@ final class TransferTest {
 
     @Test
     @Tag("extended")
-    void multiPageExportReadsAtOneRevisionOnlyIfMvccHistoryIsEnabled() {
+    void multiPageExportReadsAtOneRevisionWithAndWithoutHistory() {
         server.load(lines(1_010, "v".repeat(100)), "--non-atomic").succeeded();
+        long before = server.client.put("z", "before").modRevision();
         assertThat(exportDuring(() -> server.client.put("z", "first"))
                         .succeeded()
                         .out())
-                .contains(line("z", "first"))
-                .doesNotContain("revision");
+                .endsWith(line("z", "before") + "{\"balsa\":\"end\",\"keys\":1011,\"revision\":" + before + "}\n");
         server.balsa("export", "--revision", "1").failed(4, "balsa history on");
         long revision = server.client.history().enable().revision();
         try {
