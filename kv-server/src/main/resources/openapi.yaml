@@ -30,6 +30,8 @@ info:
     * When authentication is enabled, requests need an `Authorization: Bearer TOKEN` header or a client certificate. A request
       without valid credentials fails with 401 `unauthenticated`. A request without the required permission fails with 403
       `forbidden`, whether or not the key exists.
+    * Without authentication, a server by default rejects clients on other machines, and unknown names in `Host`, with 403
+      `protected_mode`, or with 503 while it is not ready. `/livez`, `/readyz` and `/version` are exempt.
     * Every error has an `outcome` field. `not_applied` means that the write has not taken effect and never will. `unknown`
       means that the write may have taken effect or may do so later. After an unknown outcome, retry only if `retryable` is
       true; otherwise read the key first.
@@ -4429,6 +4431,7 @@ components:
             - role_in_use
             - operator_stays
             - cross_site
+            - protected_mode
             - wrong_cluster
             - compacted
             - history_off

@@ -40,7 +40,8 @@ public final class Access {
     }
 
     /**
-     * Disables authentication, which gives every client full access. Roles, users and tokens are kept.
+     * Disables authentication, after which a server rejects clients on other machines unless it has
+     * {@code --allow-unauthenticated}. Roles, users and tokens are kept.
      *
      * @param options overrides of the client's defaults for this call
      * @throws NotAppliedException if the write was not applied

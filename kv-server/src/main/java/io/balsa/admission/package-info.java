@@ -1,6 +1,7 @@
 /**
  * The rules that the native port and the etcd port share: who is admitted, how much memory clients may occupy, how long
- * they may stall, which cross-site requests are rejected, and what is audited. Start with
+ * they may stall, which requests {@link io.balsa.admission.ProtectedMode} and the cross-site check reject, and what is
+ * audited. Start with
  * {@link io.balsa.admission.Budgets}.
  *
  * <p>Everything that a server holds for a client has an owner. It is either cut to a small bound where it enters, or

@@ -1,6 +1,7 @@
 package io.balsa.etcd;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.auth.AuthService;
 import io.balsa.etcd.auth.Passwords;
@@ -57,6 +58,7 @@ public final class EtcdPort {
     public EtcdPort(
             Backend backend,
             Budgets budgets,
+            ProtectedMode protectedMode,
             @Nullable TlsPort tls,
             AuditLog audit,
             Metrics metrics,
@@ -69,7 +71,8 @@ public final class EtcdPort {
         sessions = new Sessions(node::access, System::currentTimeMillis, tokenSeconds);
         ServerState state =
                 new NodeState(new EtcdNode(node, backend.clusterId(), setup), sessions, backend.isRemoved());
-        server = new EtcdServer(new ServerEnvironment(budgets, tls, audit, metrics, counts, state), this::register);
+        server = new EtcdServer(
+                new ServerEnvironment(budgets, protectedMode, tls, audit, metrics, counts, state), this::register);
     }
 
     /** Creates the services of one event loop, on that loop. */

@@ -103,7 +103,7 @@ final class ServerChecks {
                 .map(report -> new Finding(
                         "authentication-off",
                         "the cluster",
-                        "authentication was turned off with 'balsa access off', which overrides --auth; anyone can read and write",
+                        "authentication was turned off with 'balsa access off', which overrides --auth",
                         "Run 'balsa access on'. To keep authentication off,"
                                 + " remove --auth from the servers' settings instead."));
     }

@@ -96,6 +96,7 @@ final class BodyReader {
         ByteBuffer complete = ByteBuffer.wrap(body, 0, length);
         body = EMPTY; // Free the buffer early: the command is a copy, and its commit may take long.
         try {
+            exchange.checkProtectedMode();
             sink.accept(complete);
         } catch (Refused refused) {
             exchange.dispatcher.refuse(exchange, refused);

@@ -54,6 +54,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     final ConnectionTimeouts timeouts;
     final ClientBudget budget;
+    /** Whether protected mode serves this client's address. */
+    final boolean isAdmitted;
+
     private final Channel channel;
     /** The context of Vert.x's handler, at the end of the pipeline. */
     private final ChannelHandlerContext socket;
@@ -100,6 +103,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.out = channel;
         this.timeouts = timeouts;
         this.budget = budget;
+        this.isAdmitted = dispatcher.server.protectedMode().admits(channel.remoteAddress(), channel.localAddress());
     }
 
     @Override
@@ -286,6 +290,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable ResponseStream activeStream() {
         Exchange first = inFlight.peek();
         return first == null ? null : first.response().stream();
+    }
+
+    /** Returns whether a stream is being sent that protected mode would reject, as after {@code balsa access off}. */
+    boolean hasRejectedStream() {
+        return !shuttingDown
+                && activeStream() != null
+                && dispatcher
+                                .server
+                                .protectedMode()
+                                .check(isAdmitted, inFlight.element().head().host())
+                        != null;
     }
 
     /** Delays further requests until all requests in flight have their responses. */

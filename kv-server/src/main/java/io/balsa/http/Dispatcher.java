@@ -138,13 +138,18 @@ final class Dispatcher {
         completeIfEmpty();
     }
 
-    /** Closes the connections that have timed out, and rejects stalled uploads while memory is scarce. */
+    /**
+     * Closes the connections that have timed out or whose stream protected mode now rejects, and rejects stalled uploads
+     * while memory is scarce.
+     */
     void sweep() {
         long now = nowMillis();
         List<Connection> expired = new ArrayList<>();
         for (Connection connection : connections) {
             if (connection.timeouts.isExpired(now) || (server.memory().isScarce() && connection.pinsMemory())) {
                 expired.add(connection);
+            } else if (connection.hasRejectedStream()) {
+                connection.shutDown();
             }
         }
         for (Connection connection : expired) {
@@ -232,6 +237,7 @@ final class Dispatcher {
             exchange.response().closesConnection = true;
             throw new Refused(Problem.stopping());
         }
+        exchange.checkProtectedMode();
         routes.precheck(exchange);
         if (exchange.head().expectsContinue() && route.hasRedirected(exchange)) {
             return;

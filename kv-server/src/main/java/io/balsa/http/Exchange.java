@@ -4,6 +4,7 @@ import io.balsa.admission.AdmittedRequest;
 import io.balsa.admission.AuditRules;
 import io.balsa.admission.CrossSiteGuard;
 import io.balsa.admission.OverloadException;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
@@ -109,6 +110,19 @@ public final class Exchange {
             throw new Refused(Problem.crossSite(origin == null ? "a web page" : origin));
         }
         return found;
+    }
+
+    /** Throws {@link Refused} if protected mode rejects this request, which has been routed. */
+    void checkProtectedMode() {
+        String host = head().host();
+        ProtectedMode.Rejection rejection = Objects.requireNonNull(route).isProbe()
+                ? null
+                : dispatcher.server.protectedMode().check(connection.isAdmitted, host);
+        if (rejection != null) {
+            rejection.logTo(dispatcher.server.budgets().refusals());
+            setAuditTarget("Host: " + host);
+            throw new Refused(Problem.protectedMode(rejection, host));
+        }
     }
 
     /** Returns the client's verified certificate, or null if it presented none. */

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.admission.Budgets;
 import io.balsa.admission.PortLimits;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.audit.AuditLog;
 import io.balsa.logging.QuietLog;
@@ -48,6 +49,7 @@ public final class HttpServer {
     private volatile int port;
     private volatile @Nullable TlsPort tls;
     private volatile @Nullable AuditLog audit;
+    private volatile ProtectedMode protectedMode = ProtectedMode.OFF;
     private volatile @Nullable Dispatcher raftDispatcher;
     /** The listening socket, which Vert.x reveals only as the parent of a connection. */
     private volatile @Nullable Channel acceptor;
@@ -115,6 +117,15 @@ public final class HttpServer {
     /** Records denials and requests to {@link Route#audited} routes in {@code log}. Call before {@link #start}. */
     public void useAuditLog(AuditLog log) {
         this.audit = log;
+    }
+
+    /** Applies {@code mode} to all routes except {@link Route#probe probes}. Call before {@link #start}. */
+    public void useProtectedMode(ProtectedMode mode) {
+        this.protectedMode = mode;
+    }
+
+    ProtectedMode protectedMode() {
+        return protectedMode;
     }
 
     @Nullable

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.admission.ExceededLimit;
 import io.balsa.admission.OverloadException;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,10 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     static final Code URI_TOO_LONG = new Code(414, "uri_too_long", "The request line is too long");
     static final Code HEADERS_TOO_LARGE = new Code(431, "headers_too_large", "The request headers are too large");
     static final Code VERSION_NOT_SUPPORTED = new Code(505, "version_not_supported", "HTTP version not supported");
+
+    private static final Code PROTECTED_MODE = new Code(403, "protected_mode", "The server is in protected mode");
+    private static final Code PROTECTED_UNTIL_READY =
+            new Code(503, PROTECTED_MODE.text, PROTECTED_MODE.title).withRetryAfter();
 
     static final Code TOO_MANY_CONNECTIONS =
             new Code(503, "too_many_connections", "Too many connections").withRetryAfter();
@@ -128,6 +133,12 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
                 CROSS_SITE,
                 "cross-site write from " + shown + " rejected; if this is your page, send"
                         + " Content-Type: application/json and serve the page and this API from the same origin");
+    }
+
+    static Problem protectedMode(ProtectedMode.Rejection rejection, @Nullable String host) {
+        return rejection == ProtectedMode.Rejection.NOT_READY
+                ? of(PROTECTED_UNTIL_READY, rejection.message(host)).asRetryable()
+                : of(PROTECTED_MODE, rejection.message(host));
     }
 
     public static Problem stopping() {

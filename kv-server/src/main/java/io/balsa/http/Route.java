@@ -45,6 +45,7 @@ public final class Route {
     private boolean takesFence;
     private boolean takesConditions;
     private boolean servedWhileStopping;
+    private boolean probe;
     private boolean audited;
     private @Nullable Predicate<Exchange> redirect;
 
@@ -123,6 +124,12 @@ public final class Route {
         return audited;
     }
 
+    /** Marks a health check, which protected mode serves to every client. */
+    public Route probe() {
+        probe = true;
+        return this;
+    }
+
     /** Keeps serving this route during shutdown, when other routes are rejected. */
     public Route servedWhileStopping() {
         servedWhileStopping = true;
@@ -145,6 +152,10 @@ public final class Route {
 
     boolean movesConnection() {
         return movesConnection;
+    }
+
+    boolean isProbe() {
+        return probe;
     }
 
     boolean isServedWhileStopping() {

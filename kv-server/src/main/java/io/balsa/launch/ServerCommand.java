@@ -87,7 +87,6 @@ public final class ServerCommand implements Callable<Integer> {
         Runtime jvm = Runtime.getRuntime();
         return new Host(
                 MemoryLimits.ofThisJvm().clientBudgetBytes(),
-                Logging.console(),
                 () -> {
                     try {
                         LogQueue.SERVER.flushBeforeExit();

@@ -15,8 +15,10 @@ import io.balsa.storage.DiskSpace;
 import io.balsa.storage.Store;
 import io.vertx.core.net.HostAndPort;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -286,8 +288,23 @@ public final class ServerOptions {
     @Option(
             names = "--auth",
             description = "Enable authentication, unless it was disabled with 'balsa access off'. Set"
-                    + " this option on all servers. The leader prints the operator token once.")
+                    + " this option on all servers. The first leader writes the operator token to operator.token in"
+                    + " its --data-dir.")
     private boolean auth;
+
+    @Option(
+            names = "--allow-unauthenticated",
+            description = "While authentication is off, give full access to every client that can connect."
+                    + " Without this option, such a server serves only clients on loopback.")
+    private boolean allowUnauthenticated;
+
+    @Option(
+            names = "--allowed-hosts",
+            paramLabel = "NAME,...",
+            description = "Further names to accept in the Host header while authentication is off, such as that of a"
+                    + " local proxy. IP addresses, localhost and the server's advertised names are always accepted."
+                    + " Default: none, or all with --allow-unauthenticated")
+    private @Nullable String allowedHosts;
 
     @Option(
             names = "--operator-token",
@@ -353,7 +370,7 @@ public final class ServerOptions {
                     perClient.connectionsMax(),
                     perClient.limits(),
                     perClient.idleMillis(),
-                    new ServerConfig.Access(auth, operatorToken),
+                    new ServerConfig.Access(auth, operatorToken, allowUnauthenticated, allowedHosts()),
                     dataDirectory,
                     auditLog == null ? dataDirectory.resolve("audit.log") : auditLog,
                     store(),
@@ -366,6 +383,19 @@ public final class ServerOptions {
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }
+    }
+
+    private List<String> allowedHosts() {
+        List<String> names = allowedHosts == null
+                ? List.of()
+                : Stream.of(allowedHosts.split(",", -1)).map(String::strip).toList();
+        for (String name : names) {
+            if (!name.matches("[\\w.-]+")) {
+                throw new IllegalArgumentException("--allowed-hosts: '" + name
+                        + "' is not a host name; expected one without a scheme or port, such as balsa.example.com");
+            }
+        }
+        return names;
     }
 
     private Store.Config store() {

@@ -53,14 +53,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
         format = wanted;
     }
 
-    /**
-     * Returns the stream for output that is not a log record, such as the operator token. With JSON logging this is
-     * standard error, so that standard output contains only JSON.
-     */
-    public static PrintStream console() {
-        return format == Format.JSON ? System.err : System.out;
-    }
-
     /** Sends all later records through {@link LogQueue#SERVER}, which must be flushed before the process ends. */
     public static void useQueue() {
         // LMDB's loader flushes System.out, and would wait there for a blocked log. Each write is flushed anyway.

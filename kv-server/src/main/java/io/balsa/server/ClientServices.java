@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.api.support.ClusterView;
 import io.balsa.backup.Backups;
 import io.balsa.metrics.Metrics;
@@ -26,4 +27,5 @@ record ClientServices(
         StoreView store,
         Backups backups,
         Budgets budgets,
+        ProtectedMode protectedMode,
         Metrics metrics) {}

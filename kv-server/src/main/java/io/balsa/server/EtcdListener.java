@@ -68,7 +68,8 @@ final class EtcdListener {
                 shared.backups(),
                 shared.forwardingTransfer(),
                 urls);
-        EtcdPort opened = new EtcdPort(backend, shared.budgets(), tls, audit, shared.metrics(), tokenSeconds);
+        EtcdPort opened = new EtcdPort(
+                backend, shared.budgets(), shared.protectedMode(), tls, audit, shared.metrics(), tokenSeconds);
         port = opened;
         return opened.start(vertx, address, eventLoops).onSuccess(listening -> {
             isListening = true;

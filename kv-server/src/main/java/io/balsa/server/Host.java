@@ -3,24 +3,21 @@ package io.balsa.server;
 import io.balsa.admission.ConnectionReserve;
 import io.balsa.health.ControlGroup;
 import io.balsa.health.OpenFileLimit;
-import io.balsa.logging.LogQueue;
 import io.balsa.server.check.ConnectionCapacity;
 import io.balsa.server.config.ServerConfig;
-import java.io.PrintStream;
 import java.nio.file.Path;
 
 /**
  * The resources that a server gets from its process.
  *
  * @param memoryBytes the budget from which the limits of request and response buffers are derived
- * @param console where a generated operator token is printed
  * @param onFatalError halts the process; if it returns, the server stops only itself
  * @param isEmbedded whether the server is embedded in an application's JVM
  */
-public record Host(long memoryBytes, PrintStream console, Runnable onFatalError, boolean isEmbedded) {
+public record Host(long memoryBytes, Runnable onFatalError, boolean isEmbedded) {
     /** Returns the host of an embedded server, whose fatal errors do not halt the JVM. */
     public static Host embedded(long memoryBytes) {
-        return new Host(memoryBytes, System.out, () -> {}, true);
+        return new Host(memoryBytes, () -> {}, true);
     }
 
     ConnectionCapacity connectionCapacity() {
@@ -38,10 +35,5 @@ public record Host(long memoryBytes, PrintStream console, Runnable onFatalError,
 
     int connectionsMax(ServerConfig config) {
         return connectionCapacity().limit(config, isEmbedded);
-    }
-
-    /** Prints to the console without blocking. It usually shares its reader with the log. */
-    void print(String text) {
-        LogQueue.SERVER.add(() -> console.println(text), true);
     }
 }

@@ -174,14 +174,14 @@ public final class Server implements AutoCloseable {
         HttpConfig httpConfig = httpConfig();
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
-        shared = clientServices(node, forwarding, new Budgets(httpConfig.limits(), host.reserveSize(), metrics));
+        ExposureCheck exposure = new ExposureCheck(config);
+        shared = clientServices(node, forwarding, httpConfig.limits(), exposure);
         api = api(forwarding, recordHolders(core, loop));
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString(), config.dataDirectory()));
         http = httpServer(httpConfig);
         etcd = new EtcdListener(config, listeners.etcd());
-        ExposureCheck exposure = new ExposureCheck(config);
-        exposure.warn(config);
+        exposure.warn();
         registerMetrics(quarantineCount, exposure);
     }
 
@@ -284,7 +284,8 @@ public final class Server implements AutoCloseable {
                 () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
     }
 
-    private ClientServices clientServices(Node node, ForwardingNode forwarding, Budgets budgets) {
+    private ClientServices clientServices(
+            Node node, ForwardingNode forwarding, PortLimits limits, ExposureCheck exposure) {
         return new ClientServices(
                 new ClusterView(
                         store.directory()::clusterId,
@@ -303,13 +304,15 @@ public final class Server implements AutoCloseable {
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),
                 new StoreBackups(store),
-                budgets,
+                new Budgets(limits, host.reserveSize(), metrics),
+                exposure.protectedMode(() -> raftThread.access().isAuthEnabled(), this::isReady),
                 metrics);
     }
 
     private HttpServer httpServer(HttpConfig httpConfig) {
         HttpServer server = new HttpServer(httpConfig, shared.budgets(), metrics, api);
         server.useAuditLog(audit);
+        server.useProtectedMode(shared.protectedMode());
         TlsPort https = tls.http();
         if (https != null) {
             server.useTls(https);
@@ -442,7 +445,12 @@ public final class Server implements AutoCloseable {
     }
 
     private void manageTokens() throws IOException {
-        OperatorToken token = new OperatorToken(raftThread, host::print, this::audit, config.access());
+        OperatorToken token = new OperatorToken(
+                raftThread,
+                task -> vertx.executeBlocking(Executors.callable(task)),
+                this::audit,
+                config.access(),
+                config.dataDirectory());
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Port 0: the system picks, all event loops of an API share what it picked, and no other API does. */
 class FreePortTest {
     private static final int EVENT_LOOPS = 4;
-    private static final String GET = "GET /v1/kv/name?raw HTTP/1.1\r\nHost: h\r\n\r\n";
+    private static final String GET = "GET /v1/kv/name?raw HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
     @Test
     void allEventLoopsShareOnePort() throws Exception {

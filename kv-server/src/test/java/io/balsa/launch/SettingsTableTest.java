@@ -91,10 +91,15 @@ final class SettingsTableTest {
     private String sample(String setting, LocalNode node) throws IOException {
         return switch (setting) {
             case "--id" -> "n7";
-            case "--cluster-id", "--raft-tls-names", "--node-name", "--zone" -> "other";
+            case "--cluster-id", "--raft-tls-names", "--node-name", "--zone", "--allowed-hosts" -> "other";
             case "--peers" -> node.id + "=" + node.raft + ",n9=127.0.0.1:" + Ports.free();
-            case "--join", "--auth", "--tls-client-auth", "--tls-client-login", "--tls-optional", "--read-leases" ->
-                "true";
+            case "--join",
+                    "--auth",
+                    "--allow-unauthenticated",
+                    "--tls-client-auth",
+                    "--tls-client-login",
+                    "--tls-optional",
+                    "--read-leases" -> "true";
             case "--data-dir", "--audit-log", "--operator-token" -> file(setting.substring(2));
             case "--http", "--raft", "--advertise-raft" -> "127.0.0.1:" + Ports.free();
             case "--etcd-port" -> Integer.toString(Ports.free());

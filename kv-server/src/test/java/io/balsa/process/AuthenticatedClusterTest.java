@@ -48,8 +48,7 @@ final class AuthenticatedClusterTest {
     @BeforeEach
     void start() throws IOException {
         cluster = ProcessCluster.startSteady("limited-access", "--auth");
-        await("the operator's token").atMost(Duration.ofSeconds(60)).until(() -> !tokens().isEmpty());
-        operator = client(tokens().get(0));
+        operator = client(cluster.awaitOperatorToken());
         operator.access().putRole(Role.named("app").with("app/", Right.READ, Right.WRITE, Right.LOCK, Right.WATCH));
         operator.access().putUser("app", List.of("app"));
     }
@@ -60,7 +59,7 @@ final class AuthenticatedClusterTest {
         cluster.close();
     }
 
-    /** Those that the servers have printed, or logged by mistake. */
+    /** Returns the tokens that the servers have logged. */
     private List<String> tokens() throws IOException {
         List<String> tokens = new ArrayList<>();
         for (ServerProcess server : cluster.servers()) {
@@ -100,7 +99,7 @@ final class AuthenticatedClusterTest {
             operator.access().deleteUser("app");
             assertThatThrownBy(() -> app.get("app/1")).isInstanceOf(UnauthenticatedException.class);
         }
-        assertThat(tokens()).hasSize(1);
+        assertThat(tokens()).isEmpty();
     }
 
     /** Whatever can hold a text holds one that must be seen by nobody else. */
@@ -147,7 +146,7 @@ final class AuthenticatedClusterTest {
             }
         }
         for (ServerProcess server : cluster.servers()) {
-            assertSecret(server + "'s log", server.logged().replace(tokens().get(0), ""), token);
+            assertSecret(server + "'s log", server.logged(), token);
             // A denial names its key or lock, and nothing else of the request.
             String withoutTargets =
                     audited(server).replaceAll("\"on\":\"(key=)?" + CANARY + "\",\"status\":40[13]", "");

@@ -18,12 +18,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(300)
 final class HistoryWatchTest {
-    private static final Pattern TOKEN = Pattern.compile("balsa_[A-Za-z0-9_-]{43}");
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
     private static final int VERSIONS = 40;
@@ -44,7 +39,7 @@ final class HistoryWatchTest {
     void aWatchResumesAfterASnapshotAndAfterAllServersRestarted() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady(
                 "history", "--auth", "--quota-mb", "1", "--compact-entries", "20", "--compact-tail", "5")) {
-            String operator = await().atMost(WAIT_MAX).until(() -> operatorToken(cluster), Objects::nonNull);
+            String operator = cluster.awaitOperatorToken();
             try (BalsaClient client = BalsaClient.builder()
                     .endpoints(cluster.servers().stream()
                             .map(server -> server.http().toString())
@@ -174,16 +169,6 @@ final class HistoryWatchTest {
 
     private long status(ServerProcess server, String operator, String field) {
         return get(server, operator, "/v1/status").required(field).asLong();
-    }
-
-    private static @Nullable String operatorToken(ProcessCluster cluster) throws IOException {
-        for (ServerProcess server : cluster.servers()) {
-            Matcher token = TOKEN.matcher(server.logged());
-            if (token.find()) {
-                return token.group();
-            }
-        }
-        return null;
     }
 
     private static String code(JsonNode response) {

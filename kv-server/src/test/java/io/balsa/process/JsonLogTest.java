@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 final class JsonLogTest {
     @Test
-    void standardOutputHasOnlyJsonLogLinesAndOmitsTheOperatorToken(@TempDir Path directory) throws Exception {
+    void standardOutputHasOnlyJsonLogLinesAndNoOutputHasTheOperatorToken(@TempDir Path directory) throws Exception {
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");
         List<String> command = new ArrayList<>(ServerProcess.java());
@@ -33,19 +33,16 @@ final class JsonLogTest {
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();
-        String token;
         try {
-            token = await().atMost(Duration.ofMinutes(2))
-                    .until(
-                            () -> Files.readAllLines(err).stream()
-                                    .filter(line -> line.matches("\\S{32,}"))
-                                    .toList(),
-                            found -> !found.isEmpty())
-                    .get(0);
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> Files.readString(out).contains("operator.token"));
         } finally {
             server.destroy();
             server.waitFor();
         }
+        String token =
+                Files.readString(directory.resolve("data/operator.token")).strip();
+        assertThat(Files.readString(err)).doesNotContain(token);
         assertThat(Files.readAllLines(out)).isNotEmpty().allSatisfy(line -> {
             JsonNode record = new ObjectMapper().readTree(line);
             assertThat(record.fieldNames()).toIterable().contains("time", "level", "thread", "logger", "message");

@@ -57,12 +57,12 @@ final class ResourceLimitsTest {
             for (int i = 0; i < 1_100; i++) {
                 crowd.add(new RawConnection(port));
                 String response = crowd.get(i)
-                        .send("GET /v1/watch?prefix=w HTTP/1.1\r\nHost: h\r\nAccept: text/event-stream\r\n\r\n")
+                        .send("GET /v1/watch?prefix=w HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n")
                         .readResponse();
                 assertThat(response).startsWith("HTTP/1.1 200 ");
             }
             try (RawConnection probe = new RawConnection(port)) {
-                assertThat(probe.send("GET /v1/limits HTTP/1.1\r\nHost: h\r\n\r\n")
+                assertThat(probe.send("GET /v1/limits HTTP/1.1\r\nHost: localhost\r\n\r\n")
                                 .readResponse())
                         .contains("\"connections\":768");
             }

@@ -7,7 +7,7 @@ import java.util.Random;
  * Generates random HTTP requests that a server must reject. Most are malformed, and some have a failing precondition.
  */
 final class InvalidRequests {
-    private static final String HOST = "Host: h\r\n";
+    private static final String HOST = "Host: localhost\r\n";
     private static final String TXN =
             "{\"if\":[{\"key\":\"a\",\"version\":1}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}}]}";
     private static final String BATCH =

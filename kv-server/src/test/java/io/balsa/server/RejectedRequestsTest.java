@@ -48,12 +48,15 @@ final class RejectedRequestsTest {
         try (node) {
             node.start("--cluster-id=home");
             node.awaitReady();
-            assertThat(ask(
-                            httpPort,
-                            "PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: 4\r\n\r\ngood"))
+            assertThat(
+                            ask(
+                                    httpPort,
+                                    "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 4\r\n\r\ngood"))
                     .startsWith("HTTP/1.1 201 ");
             // The first command about a lease changes the membership: from then on its servers must know such commands.
-            assertThat(ask(httpPort, "POST /v1/leases/9/keepalive HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+            assertThat(ask(
+                            httpPort,
+                            "POST /v1/leases/9/keepalive HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                     .startsWith("HTTP/1.1 404 ");
         }
         long hash = stateHash(node.data);
@@ -111,7 +114,7 @@ final class RejectedRequestsTest {
     }
 
     private String get(String target) throws IOException {
-        return ask(httpPort, "GET " + target + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
+        return ask(httpPort, "GET " + target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     }
 
     /** Who belongs to the cluster, at which revision, and who leads it in which term; not how long its log is. */

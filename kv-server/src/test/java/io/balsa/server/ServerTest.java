@@ -68,7 +68,7 @@ final class ServerTest {
                         ClientLimits.DERIVED,
                         ClientLimits.DEFAULT,
                         60_000,
-                        ServerConfig.Access.OPEN,
+                        ServerConfig.Access.DEFAULT,
                         directory,
                         directory.resolve("audit.log"),
                         new Store.Config(

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,6 +128,24 @@ public final class ProcessCluster implements AutoCloseable {
 
     public Path dataOf(String id) {
         return data.resolve(id);
+    }
+
+    /** Waits until {@code --auth} has taken effect, and returns the operator token that the first leader has saved. */
+    public String awaitOperatorToken() throws IOException {
+        Optional<ServerProcess> first = await("the operator token")
+                .atMost(Duration.ofMinutes(2))
+                .until(this::serverWithOperatorToken, Optional::isPresent);
+        return Files.readString(dataOf(first.orElseThrow().id()).resolve("operator.token"))
+                .strip();
+    }
+
+    private Optional<ServerProcess> serverWithOperatorToken() throws IOException {
+        for (ServerProcess server : servers()) {
+            if (server.logged().contains("the operator token is in")) {
+                return Optional.of(server);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Kills a server and removes it from {@link #servers}. */

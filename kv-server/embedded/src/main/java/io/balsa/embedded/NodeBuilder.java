@@ -93,7 +93,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the address of the HTTP API and the dashboard. The default is {@code 127.0.0.1:8081}.
+     * Sets the address of the HTTP API and the dashboard. The default is {@code 127.0.0.1:8081}. Other machines are
+     * served only with {@link #authentication}, or with the {@link #setting} {@code allow-unauthenticated}.
      *
      * @param hostAndPort the address to listen on; port 0 selects a free port
      * @return this builder

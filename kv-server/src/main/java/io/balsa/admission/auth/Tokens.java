@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Generates and hashes bearer tokens. A token is shown once and never stored; the state keeps only its hash. */
+/** Generates and hashes bearer tokens. The state keeps only their hashes. */
 public final class Tokens {
     /** Lets secret scanners recognize tokens. */
     private static final String PREFIX = "balsa_";

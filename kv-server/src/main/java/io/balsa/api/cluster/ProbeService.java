@@ -42,8 +42,14 @@ public final class ProbeService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/livez", this::livez).requires(RoutePermission.NOTHING).servedWhileStopping();
-        routes.get("/readyz", this::readyz).requires(RoutePermission.NOTHING).parameters(VERBOSE);
+        routes.get("/livez", this::livez)
+                .requires(RoutePermission.NOTHING)
+                .probe()
+                .servedWhileStopping();
+        routes.get("/readyz", this::readyz)
+                .requires(RoutePermission.NOTHING)
+                .probe()
+                .parameters(VERBOSE);
     }
 
     private void livez(Exchange exchange) {

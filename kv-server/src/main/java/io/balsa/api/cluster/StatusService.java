@@ -25,7 +25,7 @@ public final class StatusService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get("/v1/status", this::status).requires(RoutePermission.USER);
-        routes.get("/version", this::version).requires(RoutePermission.NOTHING);
+        routes.get("/version", this::version).requires(RoutePermission.NOTHING).probe();
     }
 
     private void status(Exchange exchange) {

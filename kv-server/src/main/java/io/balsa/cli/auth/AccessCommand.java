@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
         name = "access",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Enable or disable authentication. While it is disabled, every client has full access.",
+        description = "Enable or disable authentication. While it is disabled, a server gives full access to clients on"
+                + " loopback, and rejects others unless it has --allow-unauthenticated.",
         subcommands = {AccessCommand.On.class, AccessCommand.Off.class, AccessCommand.Status.class},
         footerHeading = "%nExample: give the user app access to keys with the prefix app/%n",
         footer = {
@@ -78,7 +79,8 @@ public final class AccessCommand {
             name = "off",
             mixinStandardHelpOptions = true,
             description =
-                    "Disable authentication, even on servers started with --auth. Roles, users and tokens are kept.",
+                    "Disable authentication, even on servers started with --auth. Roles, users and tokens are kept."
+                            + " Servers without --allow-unauthenticated then reject clients on other machines.",
             footerHeading = "%nExample:%n",
             footer = "  balsa access off --token-file operator.token")
     static final class Off extends ClientCommand {

@@ -91,7 +91,11 @@ final class ServerQuery implements AutoCloseable {
                         + (hasToken
                                 ? "the token is not valid: it has expired, was deleted, or was not issued by this cluster"
                                 : "pass a token with --token-file, or a certificate with --cert"));
-            case 403 -> Response.denied(problem + "the user needs the cluster permission 'view'");
+            case 403 ->
+                Response.denied(problem
+                        + (body.text("code").equals(Problem.FORBIDDEN)
+                                ? "the user needs the cluster permission 'view'"
+                                : ExitCodes.oneLine(body.text("detail"))));
             default -> Response.failed(ExitCodes.oneLine(problem + body.text("detail")));
         };
     }

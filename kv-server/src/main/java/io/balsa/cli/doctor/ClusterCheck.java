@@ -131,7 +131,7 @@ final class ClusterCheck {
             diagnosis.finding(
                     "open-access",
                     String.join(", ", exposed),
-                    "authentication is off, so anyone who can reach these addresses can read and write all data",
+                    "authentication is off, so these servers either reject other machines or give them full access",
                     "Enable authentication with 'balsa access on'; see docs/operating/security.md.");
         }
     }

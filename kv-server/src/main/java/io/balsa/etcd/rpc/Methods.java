@@ -426,6 +426,11 @@ public final class Methods {
 
     private Methods() {}
 
+    /** Returns whether the method is a health check or {@code /version}. */
+    public static boolean isProbe(Method<?, ?> method) {
+        return method.kind() == PROBE ? !method.equals(METRICS) : method.name().startsWith("grpc.health.");
+    }
+
     private static <Q extends Message, R extends Message> Method<Q, R> auth(
             String name, String path, Method.Effect effect, Q request, R response) {
         return new Method<>("etcdserverpb.Auth/" + name, List.of("auth/" + path), UNARY, effect, request, response);

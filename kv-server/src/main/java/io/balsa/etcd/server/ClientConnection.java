@@ -3,8 +3,11 @@ package io.balsa.etcd.server;
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.PacedReads;
 import io.balsa.admission.PortLimits;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.RefusalLog;
 import io.balsa.admission.auth.Tokens;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.kv.Credential;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;
@@ -37,6 +40,8 @@ final class ClientConnection {
     long unsentBytes;
 
     private final Channel channel;
+    /** Whether protected mode serves this client's address. */
+    private final boolean isAdmitted;
     /** The position in the channel's pipeline between the HTTP codec and TLS. */
     private final ChannelHandlerContext belowHttp;
 
@@ -53,6 +58,7 @@ final class ClientConnection {
         this.dispatcher = dispatcher;
         this.channel = channel;
         this.budget = budget;
+        isAdmitted = dispatcher.environment.protectedMode().admits(channel.remoteAddress(), channel.localAddress());
         FlushConsolidationHandler flushes = new FlushConsolidationHandler(FLUSHES_MAX, true);
         belowHttp = channel.pipeline().addFirst(flushes).context(flushes);
         channel.pipeline().addAfter(belowHttp.name(), null, headerLines);
@@ -93,6 +99,18 @@ final class ClientConnection {
 
     boolean isRejected() {
         return rejected;
+    }
+
+    /** Throws {@link RpcException} if protected mode rejects a call with this {@code Host} header. */
+    void checkProtectedMode(@Nullable String host) {
+        ProtectedMode.Rejection rejection =
+                dispatcher.environment.protectedMode().check(isAdmitted, host);
+        if (rejection != null) {
+            rejection.logTo(refusals());
+            boolean isTransient = rejection == ProtectedMode.Rejection.NOT_READY;
+            StatusCode code = isTransient ? StatusCode.UNAVAILABLE : StatusCode.PERMISSION_DENIED;
+            throw new RpcException(code.error("balsa: " + rejection.message(host)));
+        }
     }
 
     ByteBufAllocator allocator() {

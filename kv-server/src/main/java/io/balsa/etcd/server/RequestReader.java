@@ -239,6 +239,7 @@ final class RequestReader<Q extends Message> {
             throw new RpcException(decoder.malformed("this method takes only one message"));
         }
         checkComplete();
+        call.checkProtectedMode();
         handler = null;
         receiver.onRequest(only == null ? decoder.missing(method.request()) : only);
         delivered = true;
@@ -280,6 +281,7 @@ final class RequestReader<Q extends Message> {
             delivered = true;
             hasTurn = false;
             connection.budget.countBytes(inflatedLength());
+            call.checkProtectedMode();
             receiver.onRequest(parseMessage());
         }
         progressMillis = Math.max(progressMillis, incompleteSinceMillis);

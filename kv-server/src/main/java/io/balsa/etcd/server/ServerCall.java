@@ -122,7 +122,18 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         }
     }
 
+    /**
+     * Throws {@link RpcException} if protected mode rejects this call. gRPC calls have no {@code Host}, because
+     * {@link IgnoredAuthority} removes it from HTTP/2, which a browser uses only with a valid certificate.
+     */
+    void checkProtectedMode() {
+        if (!Methods.isProbe(method)) {
+            connection.checkProtectedMode(request.getHeader("host"));
+        }
+    }
+
     private void openHandler() {
+        checkProtectedMode();
         // Do not fail streams and Authenticate calls with "no leader". Clients reopen them during an election, and
         // would stop retrying if they got that error.
         if (!method.kind().isLongLived()
@@ -471,6 +482,8 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
             fail(Errors.TOO_MANY_REQUESTS);
         } else if (leaderless && method.kind().streamsResponses() && requiresLeader()) {
             end(Errors.NO_LEADER);
+        } else if (method.kind().streamsResponses()) {
+            guarded(this::checkProtectedMode);
         }
     }
 

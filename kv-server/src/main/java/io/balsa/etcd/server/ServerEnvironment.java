@@ -1,6 +1,7 @@
 package io.balsa.etcd.server;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.rpc.CallCounts;
 import io.balsa.etcd.rpc.ServerState;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What the etcd port shares with the rest of the server.
  *
  * @param budgets the budgets of both client ports
+ * @param protectedMode the clients that are served without authentication
  * @param tls the TLS setup for clients; null for plaintext
  * @param audit the audit log
  * @param metrics the metrics
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerEnvironment(
         Budgets budgets,
+        ProtectedMode protectedMode,
         @Nullable TlsPort tls,
         AuditLog audit,
         Metrics metrics,

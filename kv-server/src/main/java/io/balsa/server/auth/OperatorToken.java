@@ -24,13 +24,14 @@ import io.balsa.tls.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code --auth} and {@code --operator-token} while this server is the leader. Without a token file, each
- * leader generates a token, and prints it only once it is in the replicated state. A token from the file is assigned to
- * the operator unless it was revoked.
+ * leader generates a token, and saves it before it proposes it, so that a crash cannot lose it. A token from the file is
+ * assigned to the operator unless it was revoked.
  */
 public final class OperatorToken {
     /** The interval between calls of {@link #poll}. */
@@ -47,13 +48,14 @@ public final class OperatorToken {
     private static final int CHARS_MIN = 32;
 
     private final Node node;
-    private final Consumer<String> console;
+    private final Executor worker;
     private final Consumer<AuditEntry> audit;
     private final @Nullable Path file;
+    private final Path dataDirectory;
     private final boolean required;
 
-    /** The token that this server has generated, kept until it is printed. */
-    private @Nullable String generated;
+    /** The token that this server has generated, kept until authentication is on. */
+    private @Nullable GeneratedToken generated;
 
     private Credential fromFile = Credential.ANONYMOUS;
 
@@ -71,12 +73,16 @@ public final class OperatorToken {
     /**
      * Reads the token file that {@code access} names, if any.
      *
+     * @param worker runs tasks that block
+     * @param dataDirectory where a generated token is saved
      * @throws IOException if the file is unusable
      */
-    public OperatorToken(Node node, Consumer<String> console, Consumer<AuditEntry> audit, ServerConfig.Access access)
+    public OperatorToken(
+            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory)
             throws IOException {
         this.node = node;
-        this.console = console;
+        this.worker = worker;
+        this.dataDirectory = dataDirectory;
         this.audit = audit;
         this.file = access.operatorToken();
         this.required = access.authEnabled();
@@ -159,10 +165,14 @@ public final class OperatorToken {
     }
 
     private void report(Access access) {
-        if (generated != null && access.userOf(Tokens.credential(generated)) != null) {
-            console.accept("Authentication is enabled. Save this operator token; it is shown once:"
-                    + System.lineSeparator() + generated);
+        GeneratedToken own = generated;
+        if (own != null && access.isAuthEnabled()) {
             generated = null;
+            if (access.userOf(own.credential()) != null) {
+                LOG.info("authentication is enabled; the operator token is in {}", own.file());
+            } else {
+                worker.execute(() -> discard(own)); // Another leader was first.
+            }
         }
         String user = access.userOf(fromFile);
         if (hasFileToken() && user != null && !user.equals(Role.OPERATOR)) {
@@ -171,7 +181,7 @@ public final class OperatorToken {
         }
         if (access.isTurnedOff() && !wasTurnedOff) {
             LOG.warn(
-                    "authentication was turned off with 'balsa access off'{}: anyone can read and write. Run 'balsa access on'",
+                    "authentication was turned off with 'balsa access off'{}. To turn it on again, run 'balsa access on'",
                     required ? ", which overrides --auth" : "");
         }
         wasTurnedOff = access.isTurnedOff();
@@ -191,22 +201,46 @@ public final class OperatorToken {
         TokenDetails details = new TokenDetails(
                 hasFileToken() ? "--operator-token" : "--auth", System.currentTimeMillis(), TokenDetails.NEVER);
         if (isPending(access)) {
-            Credential token = hasFileToken() ? fromFile : generate();
-            write(new AccessCommand.SetAuthEnabled(true, token, details), token, "turn authentication on");
+            if (hasFileToken()) {
+                enable(fromFile, details);
+            } else if (generated != null) {
+                enable(generated.credential(), details); // An earlier attempt with an unknown outcome may be applied.
+            } else {
+                inFlight = true;
+                worker.execute(() -> generate(details));
+            }
         } else if (lacksFileToken(access)) {
             write(new AccessCommand.PutToken(fromFile, Role.OPERATOR, details), fromFile, "add operator token");
         }
     }
 
-    /**
-     * Generates an operator token. Reuses the one from an earlier attempt, because a write with an unknown outcome may
-     * still be applied.
-     */
-    private Credential generate() {
-        if (generated == null) {
-            generated = Tokens.generate();
+    /** Saves a new token, and enables authentication with it. Blocks. */
+    private void generate(TokenDetails details) {
+        try {
+            GeneratedToken token = GeneratedToken.create(dataDirectory);
+            synchronized (this) {
+                generated = token;
+                enable(token.credential(), details);
+            }
+        } catch (IOException failure) {
+            synchronized (this) {
+                inFlight = false;
+                warn("--auth: cannot write the operator token to " + dataDirectory + " (" + failure
+                        + "), so this server serves no data. Fix that, or use --operator-token");
+            }
         }
-        return Tokens.credential(generated);
+    }
+
+    private void discard(GeneratedToken unused) {
+        try {
+            Files.deleteIfExists(unused.file());
+        } catch (IOException failure) {
+            warn("cannot delete " + unused.file() + ", whose token is not valid: " + failure);
+        }
+    }
+
+    private void enable(Credential token, TokenDetails details) {
+        write(new AccessCommand.SetAuthEnabled(true, token, details), token, "turn authentication on");
     }
 
     private void write(AccessCommand command, Credential token, String action) {

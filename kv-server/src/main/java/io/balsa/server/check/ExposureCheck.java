@@ -2,27 +2,57 @@ package io.balsa.server.check;
 
 import static io.balsa.logging.ServerLog.LOG;
 
+import io.balsa.admission.ProtectedMode;
+import io.balsa.admission.ProtectedMode.Clients;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;
-import io.vertx.core.net.HostAndPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds ports that other hosts can reach without authentication. */
+/** Derives from the settings what other hosts can reach without authentication. */
 public final class ExposureCheck {
-    private final boolean http;
-    private final boolean raft;
-    /** The etcd port's address, or null if it is off. It shares its host and TLS settings with the HTTP port. */
-    private final @Nullable HostAndPort etcd;
+    private final ServerConfig config;
 
     public ExposureCheck(ServerConfig config) {
-        http = isOpen(config.addresses().http(), config.tls().http());
-        raft = isOpen(config.addresses().raft(), config.tls().raft());
-        etcd = config.addresses().etcdAddress();
+        this.config = config;
     }
 
-    private static boolean isOpen(HostAndPort address, @Nullable TlsConfig tls) {
-        return !Listeners.isLoopback(address) && (tls == null || tls.isOpen());
+    /**
+     * Returns the protected mode of the client ports. Mandatory client certificates count as authentication.
+     *
+     * @param authEnabled returns whether client authentication is enabled
+     * @param isReady returns whether the server has caught up with its cluster
+     */
+    public ProtectedMode protectedMode(BooleanSupplier authEnabled, BooleanSupplier isReady) {
+        if (!isOpen(config.tls().http())) {
+            return ProtectedMode.OFF;
+        }
+        if (config.access().allowsUnauthenticated()) {
+            return new ProtectedMode(
+                    Clients.ALL, config.access().allowedHosts().isEmpty() ? null : hosts(), authEnabled, isReady);
+        }
+        Clients local = Listeners.isWildcard(config.addresses().http()) ? Clients.LOOPBACK : Clients.SAME_MACHINE;
+        return new ProtectedMode(local, hosts(), authEnabled, isReady);
+    }
+
+    private List<String> hosts() {
+        List<String> hosts = new ArrayList<>(config.access().allowedHosts());
+        hosts.add(config.addresses().http().host());
+        hosts.add(Listeners.hostOf(Listeners.httpUrl(config, 0)));
+        hosts.add(Listeners.hostOf(Listeners.etcdUrl(config, 0)));
+        return hosts;
+    }
+
+    private static boolean isOpen(@Nullable TlsConfig tls) {
+        return tls == null || tls.isOpen();
+    }
+
+    private boolean isRaftOpen() {
+        return !Listeners.isLoopback(config.addresses().raft())
+                && isOpen(config.tls().raft());
     }
 
     /**
@@ -31,20 +61,17 @@ public final class ExposureCheck {
      * @param authEnabled whether client authentication is enabled
      */
     public int ports(boolean authEnabled) {
-        int clientPorts = etcd == null ? 1 : 2;
-        return (http && !authEnabled ? clientPorts : 0) + (raft ? 1 : 0);
+        boolean servesAll = !authEnabled
+                && config.access().allowsUnauthenticated()
+                && !Listeners.isLoopback(config.addresses().http())
+                && isOpen(config.tls().http());
+        int clientPorts = config.addresses().etcdAddress() == null ? 1 : 2;
+        return (servesAll ? clientPorts : 0) + (isRaftOpen() ? 1 : 0);
     }
 
-    /** Logs a warning about the ports without authentication. Called once at startup. */
-    public void warn(ServerConfig config) {
-        if (http && !config.access().authEnabled()) {
-            LOG.warn(
-                    "{} has no authentication: anyone who can reach {} can read and write all data."
-                            + " Restrict access to that port, or use --auth; see docs/operating/security.md",
-                    config.id(),
-                    config.addresses().http() + (etcd == null ? "" : " or the etcd port " + etcd));
-        }
-        if (raft) {
+    /** Logs a warning if the Raft port is open, which protected mode does not cover. Called once at startup. */
+    public void warn() {
+        if (isRaftOpen()) {
             LOG.warn(
                     "{} does not authenticate peers: anyone who can reach {} can act as a cluster member."
                             + " Restrict access to that port, or use --tls-ca; see docs/operating/security.md",

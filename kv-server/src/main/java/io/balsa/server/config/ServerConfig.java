@@ -10,6 +10,7 @@ import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -144,9 +145,15 @@ public record ServerConfig(
      *
      * @param authEnabled whether to enable authentication ({@code --auth})
      * @param operatorToken the file with a token for the operator, or null
+     * @param allowsUnauthenticated whether other machines are served while authentication is off
+     * @param allowedHosts further names by which clients may reach the server while authentication is off
      */
-    public record Access(boolean authEnabled, @Nullable Path operatorToken) {
-        public static final Access OPEN = new Access(false, null);
+    public record Access(
+            boolean authEnabled,
+            @Nullable Path operatorToken,
+            boolean allowsUnauthenticated,
+            List<String> allowedHosts) {
+        public static final Access DEFAULT = new Access(false, null, false, List.of());
     }
 
     public ServerConfig {

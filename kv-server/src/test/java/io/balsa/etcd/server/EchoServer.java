@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.balsa.admission.Budgets;
 import io.balsa.admission.ClientLimits;
 import io.balsa.admission.PortLimits;
+import io.balsa.admission.ProtectedMode;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.EtcdClient;
 import io.balsa.etcd.proto.CompactionResponse;
@@ -82,12 +83,17 @@ final class EchoServer implements Service, ServerState, AutoCloseable {
     private final AuditLog audit;
 
     EchoServer(Vertx vertx, Path directory, ClientLimits perClient, long arrivalMillisMax) throws IOException {
+        this(vertx, directory, perClient, arrivalMillisMax, ProtectedMode.OFF);
+    }
+
+    EchoServer(Vertx vertx, Path directory, ClientLimits perClient, long arrivalMillisMax, ProtectedMode mode)
+            throws IOException {
         PortLimits limits = new PortLimits(
                 1_000, 1_000, REQUEST_BYTES, RESPONSE_BYTES, arrivalMillisMax, arrivalMillisMax, 600_000, perClient);
         audit = new AuditLog(directory.resolve("audit.log"), "n1", directory);
 
         server = new EtcdServer(
-                new ServerEnvironment(new Budgets(limits, metrics), null, audit, metrics, new CallCounts(), this),
+                new ServerEnvironment(new Budgets(limits, metrics), mode, null, audit, metrics, new CallCounts(), this),
                 this);
         server.start(vertx, HostAndPort.create("127.0.0.1", port), 2).await();
     }

@@ -19,16 +19,16 @@ import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.watch.MachineNode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,11 +42,13 @@ class OperatorTokenTest {
     private Path directory;
 
     private final MachineNode node = new MachineNode(Reference.machine(), Runnable::run);
-    private final ByteArrayOutputStream console = new ByteArrayOutputStream();
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
-        PrintStream out = new PrintStream(console, true, StandardCharsets.UTF_8);
-        return new OperatorToken(node, out::println, entry -> {}, new ServerConfig.Access(limited, file));
+        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory);
+    }
+
+    private static ServerConfig.Access access(@Nullable Path file, boolean limited) {
+        return new ServerConfig.Access(limited, file, false, List.of());
     }
 
     private Path file(String text, Charset charset) throws IOException {
@@ -54,33 +56,67 @@ class OperatorTokenTest {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private String printed() {
-        return console.toString(StandardCharsets.UTF_8);
+    private Path saved() {
+        return directory.resolve("operator.token");
+    }
+
+    private @Nullable String userOfSavedToken() throws IOException {
+        return node.access().userOf(Tokens.credential(OperatorToken.read(saved())));
     }
 
     @Test
-    void firstLeaderPrintsTheStoredOperatorTokenOnce() throws Exception {
+    void firstLeaderSavesTheOperatorTokenForItsUserOnly() throws Exception {
         OperatorToken token = token(null, true);
         token.poll();
-        assertThat(printed()).isEmpty(); // This server does not lead.
+        assertThat(directory).isEmptyDirectory(); // This server does not lead.
         node.becomeLeader();
         token.poll();
         token.poll();
-        token.poll();
-        String[] lines = printed().split("\n", -1);
-        assertThat(lines).hasSize(3);
-        assertThat(node.access().userOf(Tokens.credential(lines[1]))).isEqualTo("operator");
+        assertThat(userOfSavedToken()).isEqualTo("operator");
+        assertThat(Files.getPosixFilePermissions(saved())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+        token(null, true).poll(); // A restart.
+        assertThat(userOfSavedToken()).isEqualTo("operator");
     }
 
     @Test
-    void serverThatLosesTheRaceToCreateTheTokenPrintsNothing() throws Exception {
+    void leftoverFilesAreReplacedWithoutInheritingTheirMode() throws Exception {
+        for (Path leftover : List.of(saved(), directory.resolve("operator.token.new"))) {
+            Files.setPosixFilePermissions(
+                    Files.writeString(leftover, GIVEN), PosixFilePermissions.fromString("rw-r--r--"));
+        }
         node.becomeLeader();
         token(null, true).poll();
-        OperatorToken late = token(null, true);
+        assertThat(userOfSavedToken()).isEqualTo("operator");
+        assertThat(node.access().userOf(Tokens.credential(GIVEN))).isNull();
+    }
+
+    @Test
+    void authenticationIsNotEnabledUntilTheTokenCanBeSaved() throws Exception {
+        Path obstacle = Files.createDirectories(saved().resolve("obstacle"));
+        node.becomeLeader();
+        OperatorToken token = token(null, true);
+        token.poll();
+        assertThat(node.access().isAuthEnabled()).isFalse();
+        Files.delete(obstacle);
+        Files.delete(saved());
+        token.poll();
+        assertThat(userOfSavedToken()).isEqualTo("operator");
+    }
+
+    @Test
+    void serverThatLosesTheRaceToCreateTheTokenDeletesItsOwn() throws Exception {
+        node.becomeLeader();
+        Queue<Runnable> slowDisk = new ArrayDeque<>();
+        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory);
         late.poll();
+        token(file(GIVEN, StandardCharsets.UTF_8), true).poll();
+        slowDisk.remove().run();
+        assertThat(userOfSavedToken()).isNull();
         late.poll();
-        assertThat(printed()).isEmpty();
-        assertThat(node.access().tokens()).hasSize(1);
+        slowDisk.remove().run();
+        assertThat(saved()).doesNotExist();
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(GIVEN));
     }
 
     @Test
@@ -118,7 +154,6 @@ class OperatorTokenTest {
         token(null, true).poll();
         token(file("\uFEFF" + GIVEN + "\r\n", Charset.forName(charset)), false).poll();
         assertThat(node.access().userOf(Tokens.credential(GIVEN))).isEqualTo("operator");
-        assertThat(printed()).isEmpty();
     }
 
     @Test

@@ -53,7 +53,7 @@ final class ListenersTest {
                 ClientLimits.DERIVED,
                 ClientLimits.DEFAULT,
                 60_000,
-                ServerConfig.Access.OPEN,
+                ServerConfig.Access.DEFAULT,
                 Path.of("data"),
                 Path.of("audit.log"),
                 new Store.Config(true, Store.MapBytes.DEFAULT, new DiskSpace.Limits(1 << 20, 1), 1, 0),
