@@ -37,14 +37,16 @@ isolate() { ip link set "port$1" type bridge_slave isolated "$2"; }
 
 # start INSTANCE: neighbours use different JDKs, and each restart switches to the next one.
 start() {
-  local i=$1 jar=$jar
-  ((i != 1)) || jar=${N1_JAR:-$jar}
+  local i=$1 jar=$jar open=(--balsa.embedded.settings.allow-unauthenticated=true)
+  # The last release has no protected mode.
+  [[ $i != 1 || -z ${N1_JAR:-} ]] || jar=$N1_JAR open=()
   local java=${javas[(i + starts[i]++) % ${#javas[@]}]}
   nsenter --net --target "${namespaces[i]}" "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$jar" \
     --instance="$i" \
     --balsa.embedded.data-dir="$work/n$i" \
     --balsa.embedded.http="$SUBNET.$i:8081" \
     --balsa.embedded.peers="n1=$SUBNET.1:9081,n2=$SUBNET.2:9081,n3=$SUBNET.3:9081" \
+    "${open[@]}" \
     --balsa.election.ttl="${ELECTION_TTL:-3s}" \
     --balsa.election.shutdown-grace-period=5m \
     --spring.lifecycle.timeout-per-shutdown-phase=6m \

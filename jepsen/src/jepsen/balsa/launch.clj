@@ -63,6 +63,10 @@
                           frequent-compaction
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           (authentication! test node)
+                          ;; Clients in other namespaces are remote, and nginx sends its upstream's name as the host.
+                          (cond
+                            (= "netns" (:net test)) ["--allow-unauthenticated"]
+                            (= "nginx" (:via test)) ["--allowed-hosts" "balsa"])
                           arguments
                           server-args)
         process (ServerProcess. node http (net/command net node java) arguments

@@ -63,6 +63,7 @@
                  "/usr/bin/java" :-jar "kv-server.jar" "server"
                  "--id" (str "n" (inc (.indexOf ^java.util.List nodes node))) "--data-dir" "data"
                  "--http" (str node ":8081") "--raft" (str node ":9081") "--peers" (peers test)
+                 "--allow-unauthenticated"
                  (concat launch/frequent-compaction server-args))))
   (kill! [_ _ _]
     (log-crash!)
