@@ -12,8 +12,12 @@ x-server: &server
   # Gives the leader time to transfer leadership before it stops.
   stop_grace_period: 30s
 
-x-peers: &peers
+x-settings: &settings
   BALSA_SERVER_PEERS: n1=n1:9081,n2=n2:9081,n3=n3:9081
+  # Every program on this machine has full access. Do not publish the ports on another address.
+  BALSA_SERVER_ALLOW_UNAUTHENTICATED: "yes"
+  # Other names are rejected, which keeps web pages out (DNS rebinding).
+  BALSA_SERVER_ALLOWED_HOSTS: n1,n2,n3
 
 services:
   n1:
@@ -25,7 +29,7 @@ services:
     ports: ["127.0.0.1:8081:8081"]
     volumes: ["n1:/var/lib/balsa"]
     environment:
-      <<: *peers
+      <<: *settings
       BALSA_SERVER_ID: n1
       # The URL to which followers redirect writes. If your clients run in this Compose network, use the default, http://n1:8081.
       BALSA_SERVER_ADVERTISE_HTTP: http://127.0.0.1:8081
@@ -34,7 +38,7 @@ services:
     ports: ["127.0.0.1:8082:8081"]
     volumes: ["n2:/var/lib/balsa"]
     environment:
-      <<: *peers
+      <<: *settings
       BALSA_SERVER_ID: n2
       BALSA_SERVER_ADVERTISE_HTTP: http://127.0.0.1:8082
   n3:
@@ -42,7 +46,7 @@ services:
     ports: ["127.0.0.1:8083:8081"]
     volumes: ["n3:/var/lib/balsa"]
     environment:
-      <<: *peers
+      <<: *settings
       BALSA_SERVER_ID: n3
       BALSA_SERVER_ADVERTISE_HTTP: http://127.0.0.1:8083
 

@@ -48,10 +48,12 @@ tls:
   # The certificate must be valid for *.NAME-servers.NAMESPACE.svc and NAME.NAMESPACE.svc.
   secretName: ""
 
+# One of these two is required.
 auth:
-  # Name of a Secret with the operator token in the key `token`. If empty, the chart does not enable authentication, and any
-  # client that can reach the servers has full access.
+  # Name of a Secret with the operator token in the key `token`. Enables authentication.
   secretName: ""
+  # While authentication is off, gives full access to every client that can reach the servers.
+  allowUnauthenticated: false
 
 # Use `required` in production: it needs a node for each server. `preferred` lets servers share a node if none is free, as during
 # a drain, and Balsa then reports the risk. `none` is for a deliberate single-node install, and turns that report off.
@@ -105,7 +107,8 @@ backup:
   # Runs the pod NAME-backups, which mounts the backups at /backups. Turn it off after use: it can block the job's volume.
   reader: false
 
-# Restricts the Raft port to the Balsa pods. Requires a network plugin that enforces NetworkPolicy.
+# Admits only this release's servers to the Raft port. Requires a network plugin that enforces NetworkPolicy.
+# Without TLS, nothing else protects that port, which gives access to all data without a token.
 networkPolicy: true
 
 # Creates a ServiceMonitor for the Prometheus Operator.

@@ -221,6 +221,12 @@ spec:
             # Used by `balsa` commands that run in this container.
             - name: BALSA_ENDPOINTS
               value: http://$(POD_NAME).balsa-servers.$(POD_NAMESPACE).svc:8081
+            - name: BALSA_SERVER_AUTH
+              value: "yes"
+            - name: BALSA_SERVER_OPERATOR_TOKEN
+              value: /run/balsa/operator/token
+            - name: BALSA_TOKEN_FILE
+              value: /run/balsa/operator/token
           ports:
             - {name: http, containerPort: 8081}
             - {name: raft, containerPort: 9081}
@@ -256,9 +262,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: tmp, mountPath: /tmp}
+            - {name: operator, mountPath: /run/balsa/operator, readOnly: true}
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
+        - name: operator
+          secret: {secretName: balsa-operator, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -15,6 +15,7 @@ import java.time.Duration;
 final class Client {
     private static final String KEY = "count";
     private static final Path CA = Path.of("/tls/ca.crt");
+    private static final Path TOKEN = Path.of("/operator/token");
     private static final long PAUSE_MILLIS = 200;
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -44,11 +45,11 @@ final class Client {
 
     private static BalsaClient connect() {
         ClientBuilder builder = BalsaClient.builder();
+        if (Files.exists(TOKEN)) {
+            builder.tokenFile(TOKEN);
+        }
         return Files.exists(CA)
-                ? builder.endpoints("https://balsa.default.svc:8081")
-                        .trust(CA)
-                        .tokenFile(Path.of("/operator/token"))
-                        .build()
+                ? builder.endpoints("https://balsa.default.svc:8081").trust(CA).build()
                 : builder.endpoints("http://balsa.default.svc:8081").build();
     }
 

@@ -52,7 +52,7 @@ add_node() {
 # await_node NODE: waits until it is ready, and gives it local volumes.
 await_node() {
   await 300 "$1" kubectl wait --for=condition=ready "node/$1"
-  create_volumes local "$1" 8 "{\"operator\": \"In\", \"values\": [\"$1\"]}"
+  create_volumes local "$1" 11 "{\"operator\": \"In\", \"values\": [\"$1\"]}"
 }
 
 # create_volumes CLASS NAME COUNT HOSTS: each volume is a directory that the matching hosts can mount, and is used only once.

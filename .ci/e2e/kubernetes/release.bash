@@ -74,6 +74,13 @@ change_defaults() {
   sed -i -e "$1" deploy/helm/values.yaml
 }
 
+create_operator_secret() { openssl rand -hex 32 | kubectl create secret generic balsa-operator --from-file=token=/dev/stdin >/dev/null; }
+
+# responds_anonymously PATH STATUS: whether balsa-1 gives that status to a request without a token from another pod.
+responds_anonymously() {
+  [[ $(kubectl exec balsa-0 -- curl -so /dev/null --max-time 10 -w '%{http_code}' "http://$(pod_field 1 .status.podIP):8081$1") == "$2" ]]
+}
+
 set_values() { helm upgrade balsa deploy/helm --reuse-values --set "$1" >/dev/null; }
 
 scale() {

@@ -1,4 +1,5 @@
 # Traefik with its routes from the prefix config/traefik. Needs Kubernetes 1.29 or later, and the Helm release "balsa".
+# The key `token` of the Secret traefik-token holds a token with the permissions read and watch on that prefix.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -15,6 +16,8 @@ spec:
       args: [pull, /config, --prefix, config/traefik, --watch]
       env:
         - {name: BALSA_ENDPOINTS, value: "http://balsa:8081"}
+        - name: BALSA_TOKEN
+          valueFrom: {secretKeyRef: {name: traefik-token, key: token, optional: true}}
       # The other containers wait for the first files.
       startupProbe:
         exec: {command: [test, -e, /config/..data]}

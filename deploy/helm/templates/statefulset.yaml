@@ -1,3 +1,6 @@
+{{- if not (or .Values.auth.secretName .Values.auth.allowUnauthenticated) }}
+{{- fail "set auth.secretName to a Secret with the operator token, or auth.allowUnauthenticated=true to give every client full access: see docs/operating/kubernetes.md#install-the-chart" }}
+{{- end }}
 {{- if and .Values.heap .Values.javaOptions }}
 {{- fail "javaOptions replaces all JVM flags: put -Xmx there, and leave heap empty" }}
 {{- end }}
@@ -122,6 +125,10 @@ spec:
               value: /run/balsa/operator/token
             - name: BALSA_TOKEN_FILE
               value: /run/balsa/operator/token
+            {{- end }}
+            {{- if .Values.auth.allowUnauthenticated }}
+            - name: BALSA_SERVER_ALLOW_UNAUTHENTICATED
+              value: "yes"
             {{- end }}
             {{- if include "balsa.mutualTls" . }}
             - name: BALSA_CERT
