@@ -17,6 +17,7 @@ import io.balsa.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,6 +92,24 @@ final class BalsaNodeIT {
                 connection.getResponseCode() < 400 ? connection.getInputStream() : connection.getErrorStream()) {
             return connection.getResponseCode() < 400 ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private static String statusForAForeignHost(BalsaNode node) throws IOException {
+        node.client().put("ready", "yes");
+        await().atMost(PATIENCE).until(node::isReady);
+        try (Socket socket = new Socket("127.0.0.1", URI.create(node.url()).getPort())) {
+            socket.getOutputStream()
+                    .write("GET /v1/kv/ready HTTP/1.1\r\nHost: site.example\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void aNodeIsInProtectedModeUnlessItsSettingsSayOtherwise() throws IOException {
+        assertThat(statusForAForeignHost(start(node("n1")))).isEqualTo("HTTP/1.1 403");
+        assertThat(statusForAForeignHost(start(node("n2").setting("allow-unauthenticated", "true"))))
+                .isEqualTo("HTTP/1.1 200");
     }
 
     @Test
