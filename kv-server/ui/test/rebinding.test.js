@@ -11,19 +11,17 @@ const SECRET = 'only-for-this-machine';
 after(() => browser.close());
 
 /**
- * Loads a page that does not come from Balsa, but has the origin of one of its ports, as after a rebinding. The browser resolves the
- * name to 127.0.0.1, and sends the page's requests there.
+ * Runs a script whose origin has this name and the server's port, as after a rebinding. The browser resolves the name to 127.0.0.1.
+ * A probe stands in for the other site's page, because the server responds to it under any name.
  *
  * @param {string} host
  * @param {string} server
  * @param {{ path: string, method: string, body?: string }[]} requests
  */
 async function sendFromPage(host, server, requests) {
-  const url = `http://${host}:${new URL(server).port}/page`;
   const page = await browser.newPage();
   try {
-    await page.route(url, (route) => route.fulfill({ contentType: 'text/html', body: '<title>Another site</title>' }));
-    await page.goto(url);
+    await page.goto(`http://${host}:${new URL(server).port}/livez`);
     return await page.evaluate((all) => Promise.all(all.map(async ({ path, ...options }) => {
       const response = await fetch(path, options);
       return { status: response.status, text: await response.text() };
