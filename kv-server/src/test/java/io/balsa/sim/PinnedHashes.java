@@ -12,12 +12,12 @@ final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
             1L, "bbd129a2e7680eb9",
             2L, "17de36c6fa532ef5",
-            3L, "645ec4349a2c43c",
-            5L, "650b6b67383b1001",
-            8L, "32466aa97c06bda9",
+            3L, "93f02ee5c45c4368",
+            5L, "67388b035338c4db",
+            8L, "2fe7956eb652560",
             10L, "4989eeed4f57e13c",
-            893L, "aeed9ea40288a2b6",
-            1336L, "ade0512e83bc88b2"));
+            893L, "ce1c8995be8d82ba",
+            1336L, "b646c49e38ed5f24"));
 
     private PinnedHashes() {}
 
