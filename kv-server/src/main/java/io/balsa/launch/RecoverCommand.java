@@ -129,7 +129,7 @@ public final class RecoverCommand extends OfflineCommand {
                 // Validate first, so that a dry run also reports a wrong clock or --min-revision.
                 long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
                 if (yes) {
-                    revisions.requireChoice(machine);
+                    revisions.requireChoice(appliedInMemory(store));
                     convert(store, machine, cluster, out);
                     return;
                 }
@@ -146,11 +146,17 @@ public final class RecoverCommand extends OfflineCommand {
                 + " with a raised revision.");
     }
 
-    /** Applies the log in memory, and reports what a recovery would do to the resulting state. */
-    private void preview(Store store, PrintWriter out) {
+    /** Returns the state after as much of the log as fits into memory, without changing the store. */
+    private static KvStateMachine appliedInMemory(Store store) {
         KvStateMachine machine = new KvStateMachine(
                 new OverlayState(store.state(), Runtime.getRuntime().maxMemory() / 4));
         applyLog(store.log(), machine, () -> false);
+        return machine;
+    }
+
+    /** Reports what a recovery would do. */
+    private void preview(Store store, PrintWriter out) {
+        KvStateMachine machine = appliedInMemory(store);
         out.println(SingleNodeCluster.describeRemoval("A recovery removes", machine.keysRemovedByReset()));
         if (machine.lastApplied() < store.log().last().index()) {
             out.println("That count is as of log entry " + machine.lastApplied()
@@ -190,7 +196,7 @@ public final class RecoverCommand extends OfflineCommand {
             store.checkpoint();
             return true;
         });
-        revisions.requireChoice(machine); // The log may have turned history on.
+        revisions.requireChoice(machine); // An entry that did not fit into memory may have turned history on.
         long removedKeys = machine.keysRemovedByReset();
         long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,18 @@ final class RestoredLeasesTest {
                 .contains("cannot be combined");
         assertThat(convertNow(command, 0, "--long-revisions")).containsPattern("continue above \\d{16}\\.");
         assertThat(convertNow("recover", 0)).as("revisions are long already").contains("continue above");
+    }
+
+    @Test
+    void serverStillStartsAfterARecoveryWithoutThatChoice() throws Exception {
+        node.balsa("history", "on");
+        loseCluster("recover");
+
+        assertThat(convertNow("recover", 2)).contains("--long-revisions");
+        node.start(LocalNode.SOLE_VOTER);
+        try (BalsaClient client = node.client().build()) {
+            assertThat(client.history().status().enabled()).isTrue();
+        }
     }
 
     /** Crashes the server, so that its last writes are only in its log. */
