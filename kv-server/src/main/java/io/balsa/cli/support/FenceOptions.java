@@ -40,7 +40,12 @@ public final class FenceOptions {
         }
         String lock = environment.get(LOCK);
         String number = environment.get(FENCE);
-        String text = fence != null ? fence : lock != null && number != null ? lock + "=" + number : null;
+        String inherited = lock != null && number != null ? lock + "=" + number : null;
+        if (fence != null && inherited != null && !fence.equals(inherited)) {
+            throw new IllegalArgumentException("a write accepts only one fencing token, and this command runs under "
+                    + inherited + "; remove --fence, or put 'env -u " + FENCE + "' before the command");
+        }
+        String text = fence != null ? fence : inherited;
         if (noFence || text == null) {
             return List.of();
         }
