@@ -202,7 +202,7 @@ paths:
       description: |
         The `key` parameter is a prefix of at most 4,076 bytes, such as `queue/`. The new key is the prefix followed by the
         revision of this write, padded to 20 digits. Generated keys are therefore unique and sort in creation order. Returns 412
-        if a key with the generated name already exists. A prefix that does not end with `/` needs `append`.
+        if a key with the generated name already exists. A prefix that does not end with one of `/-_.:` needs `append`.
       parameters:
         - $ref: '#/components/parameters/append'
         - $ref: '#/components/parameters/ttl'
@@ -2208,7 +2208,7 @@ components:
       name: append
       in: query
       description: |
-        Confirms an append to a prefix that does not end with `/`. Without it, the request returns 400, because it may be a
+        Confirms an append to a prefix that does not end with one of `/-_.:`. Without it, the request returns 400, because it may be a
         mistyped `PUT`. A `writeId` also confirms it, as does an `Idempotency-Key` with no content type or `application/octet-stream`.
       allowEmptyValue: true
       schema: {type: boolean}

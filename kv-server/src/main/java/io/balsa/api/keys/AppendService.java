@@ -27,6 +27,9 @@ import java.nio.charset.StandardCharsets;
 public final class AppendService implements Service {
     private static final Parameter APPEND = new Parameter("append");
 
+    /** A key hardly ever ends with one of these, so a POST to it is no mistyped PUT. */
+    private static final String SEPARATORS = "/-_.:";
+
     private final NodeGateway gateway;
 
     public AppendService(NodeGateway gateway) {
@@ -68,7 +71,7 @@ public final class AppendService implements Service {
         RequestHead head = exchange.head();
         String type = head.contentType();
         return exchange.parameters().flag(APPEND)
-                || prefix[prefix.length - 1] == '/'
+                || SEPARATORS.indexOf(prefix[prefix.length - 1]) >= 0
                 || exchange.parameters().has(WRITE_ID)
                 || (head.idempotencyKey() != null && (type == null || type.equals("application/octet-stream")));
     }

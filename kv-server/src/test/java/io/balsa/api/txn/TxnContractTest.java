@@ -274,7 +274,7 @@ class TxnContractTest {
     @Test
     void postToAKeyAppendsOnlyIfThatIsMeant() {
         String form = "application/x-www-form-urlencoded";
-        for (String target : new String[] {"/v1/kv/typo/a", "/v1/kv/typo/a-", "/v1/kv/typo/a_", "/v1/kv?key=typo/a"}) {
+        for (String target : new String[] {"/v1/kv/typo/a", "/v1/kv/typo/a1", "/v1/kv/typo/%C3%A4", "/v1/kv?key=typo/a"}) {
             assertThat(server.send("POST", target, utf8("x")).text()).contains("bad_request", "-X PUT", "'append'");
             assertThat(server.send("POST", target, utf8("x"), "Idempotency-Key", "typo", "Content-Type", form)
                             .text())
@@ -282,12 +282,11 @@ class TxnContractTest {
         }
         assertThat(server.get("/v1/kv?prefix=typo/").json().path("items")).isEmpty();
 
-        assertThat(server.send("POST", "/v1/kv/meant/", utf8("x"), "Content-Type", form)
-                        .status())
-                .isEqualTo(201);
-        assertThat(server.send("POST", "/v1/kv/meant-?append", utf8("x"), "Content-Type", form)
-                        .status())
-                .isEqualTo(201);
+        for (String target : new String[] {"/v1/kv/meant/", "/v1/kv/meant-", "/v1/kv/meant?append"}) {
+            assertThat(server.send("POST", target, utf8("x"), "Content-Type", form)
+                            .status())
+                    .isEqualTo(201);
+        }
         assertThat(server.send("POST", "/v1/kv/meant", utf8("x"), "Idempotency-Key", "meant")
                         .status())
                 .isEqualTo(201);
