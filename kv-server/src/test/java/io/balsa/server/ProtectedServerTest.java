@@ -8,6 +8,7 @@ import io.balsa.etcd.rpc.Methods;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ final class ProtectedServerTest {
 
         try (RawConnection put = new RawConnection(node.httpPort);
                 RawConnection range = new RawConnection(etcdPort);
-                Socket watch = new Socket("127.0.0.1", node.httpPort)) {
+                Socket watch = new Socket(InetAddress.getLoopbackAddress(), node.httpPort)) {
             put.send(head("PUT /v1/kv/k", FOREIGN, 2) + "\r\n1");
             range.send(head("POST /v3/kv/range", FOREIGN, RANGE.length()) + "\r\n{");
             watch.setSoTimeout((int) LocalNode.WAIT_MAX.toMillis());

@@ -17,6 +17,7 @@ import io.balsa.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,8 @@ final class BalsaNodeIT {
     private static String statusForAForeignHost(BalsaNode node) throws IOException {
         node.client().put("ready", "yes");
         await().atMost(PATIENCE).until(node::isReady);
-        try (Socket socket = new Socket("127.0.0.1", URI.create(node.url()).getPort())) {
+        int port = URI.create(node.url()).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream()
                     .write("GET /v1/kv/ready HTTP/1.1\r\nHost: site.example\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
