@@ -274,7 +274,8 @@ class TxnContractTest {
     @Test
     void postToAKeyAppendsOnlyIfThatIsMeant() {
         String form = "application/x-www-form-urlencoded";
-        for (String target : new String[] {"/v1/kv/typo/a", "/v1/kv/typo/a1", "/v1/kv/typo/%C3%A4", "/v1/kv?key=typo/a"}) {
+        for (String target :
+                new String[] {"/v1/kv/typo/a", "/v1/kv/typo/a1", "/v1/kv/typo/%C3%A4", "/v1/kv?key=typo/a"}) {
             assertThat(server.send("POST", target, utf8("x")).text()).contains("bad_request", "-X PUT", "'append'");
             assertThat(server.send("POST", target, utf8("x"), "Idempotency-Key", "typo", "Content-Type", form)
                             .text())

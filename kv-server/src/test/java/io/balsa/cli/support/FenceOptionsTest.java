@@ -19,7 +19,8 @@ final class FenceOptionsTest {
     void fenceCannotReplaceThatOfAnEnclosingLock() {
         FenceOptions options = CommandLine.populateCommand(new FenceOptions(), "--fence=a=1");
 
-        assertThat(options.options(Map.of("BALSA_LOCK", "a", "BALSA_FENCE", "1"))).hasSize(1);
+        assertThat(options.options(Map.of("BALSA_LOCK", "a", "BALSA_FENCE", "1")))
+                .hasSize(1);
         assertThat(options.options(Map.of("BALSA_LOCK", "b"))).hasSize(1);
         assertThatThrownBy(() -> options.options(Map.of("BALSA_LOCK", "b", "BALSA_FENCE", "2")))
                 .hasMessageContaining("env -u BALSA_FENCE");

@@ -185,7 +185,7 @@ class LeasesTest {
 
         machine.resetForNewCluster(100, false, () -> {});
         assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
-        assertThat(machine.leases().leases()).isEqualTo(1);
+        assertThat(machine.leases().count()).isEqualTo(1);
         assertThat(find("renewed")).isNull();
         assertThat(find("etcd")).isNull();
         assertThat(List.of(leaseOf("k"), leaseOf(attached))).containsOnly(101L);
