@@ -180,7 +180,7 @@ final class NetChanges implements WatchListener {
     }
 
     private static long bytes(Change change) {
-        return change.key().bytes().length
+        return (long) change.key().bytes().length
                 + change.now().map(now -> now.value().remaining()).orElse(0);
     }
 
