@@ -44,6 +44,18 @@ export class ConfirmButton {
     this.#mark();
   }
 
+  /**
+   * Ends a question that no longer applies. The button accepts input at once.
+   *
+   * @param {string} label
+   */
+  withdraw(label) {
+    text(this.node, label);
+    clearTimeout(this.#timer);
+    this.#timer = 0;
+    this.#mark();
+  }
+
   /** @param {() => Promise<void>} action */
   async #run(action) {
     this.#isBusy = true;

@@ -13,7 +13,7 @@ export function jsonWarning(area, save) {
   function dismiss() {
     if (!node.hidden) {
       node.hidden = true;
-      save.node.textContent = label;
+      save.withdraw(label);
     }
   }
 

@@ -113,7 +113,7 @@ function showWho(access) {
       void show();
     }
   } }, 'Sign out');
-  fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Any client that can connect to this server can read and modify all data.' }, 'Authentication disabled'), token() !== null && access.user !== null && out);
+  fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Every client that this server admits can read and modify all data.' }, 'Authentication disabled'), token() !== null && access.user !== null && out);
 }
 
 /** @param {HashChangeEvent} event */
