@@ -34,8 +34,8 @@ public final class ProtectedMode {
                 "if your proxy sends that name, add it to --allowed-hosts, or use --auth"),
         /** The server may lag behind a cluster that has authentication, so the client should try again. */
         NOT_READY(
-                "this server is not ready, and serves only local clients until it knows that authentication is on",
-                "try another, or set --auth, --allow-unauthenticated or, for a proxy, --allowed-hosts");
+                "this server serves only local clients until it knows that authentication is on",
+                "try again later, or check its --auth, --allow-unauthenticated and --allowed-hosts");
 
         private final String reason;
         private final String remedy;

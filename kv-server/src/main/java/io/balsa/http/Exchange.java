@@ -114,10 +114,15 @@ public final class Exchange {
 
     /** Throws {@link Refused} if protected mode rejects this request, which has been routed. */
     void checkProtectedMode() {
+        if (!Objects.requireNonNull(route).isProbe()) {
+            requireAdmittedClient();
+        }
+    }
+
+    /** Throws {@link Refused} if protected mode rejects this client's requests, other than probes. */
+    public void requireAdmittedClient() {
         String host = head().host();
-        ProtectedMode.Rejection rejection = Objects.requireNonNull(route).isProbe()
-                ? null
-                : dispatcher.server.protectedMode().check(connection.isAdmitted, host);
+        ProtectedMode.Rejection rejection = dispatcher.server.protectedMode().check(connection.isAdmitted, host);
         if (rejection != null) {
             rejection.logTo(dispatcher.server.budgets().refusals());
             setAuditTarget("Host: " + host);

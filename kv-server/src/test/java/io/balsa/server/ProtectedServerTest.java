@@ -64,7 +64,8 @@ final class ProtectedServerTest {
         node.start("--etcd-port=" + etcdPort, "--allowed-hosts=proxy.example");
         node.balsa("put", "k", "secret");
         node.awaitReady();
-        for (String path : new String[] {"/v1/kv/k", "/v1/snapshot", "/v1/watch?prefix=k", "/metrics", "/ui/"}) {
+        for (String path :
+                new String[] {"/v1/kv/k", "/v1/snapshot", "/v1/watch?prefix=k", "/metrics", "/ui/", "/version"}) {
             assertThat(get(path, FOREIGN))
                     .startsWith("HTTP/1.1 403 ")
                     .contains("\"code\":\"protected_mode\"", FOREIGN, "--allowed-hosts");
@@ -72,7 +73,7 @@ final class ProtectedServerTest {
         assertThat(send(node.httpPort, "DELETE /v1/kv/k", FOREIGN, "")).startsWith("HTTP/1.1 403 ");
         assertThat(range(FOREIGN)).startsWith("HTTP/1.1 403 ").contains("--allowed-hosts");
         assertThat(send(etcdPort, "GET /metrics", FOREIGN, "")).startsWith("HTTP/1.1 403 ");
-        for (String probe : new String[] {"/livez", "/readyz", "/version"}) {
+        for (String probe : new String[] {"/livez", "/readyz"}) {
             assertThat(get(probe, FOREIGN)).startsWith("HTTP/1.1 200 ");
             assertThat(send(etcdPort, "GET " + probe, FOREIGN, "")).startsWith("HTTP/1.1 200 ");
         }

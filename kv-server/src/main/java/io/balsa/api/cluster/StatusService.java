@@ -37,6 +37,8 @@ public final class StatusService implements Service {
     }
 
     private void version(Exchange exchange) {
+        // A client moves to any member that responds here, and would leave the only server that serves it.
+        exchange.requireAdmittedClient();
         exchange.response().sendObject(200, json -> {
             json.field("version", version);
             json.field("clusterId", cluster.id());

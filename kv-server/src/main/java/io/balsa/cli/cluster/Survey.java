@@ -232,7 +232,8 @@ public final class Survey {
     }
 
     private static Optional<Finding> wrongUrl(String id, Server server) {
-        return server.id().equals(id)
+        // A server in protected mode is reachable, and rejects this machine on purpose.
+        return server.id().equals(id) || server.status().failure().contains("--allow-unauthenticated")
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         "url-silent",
