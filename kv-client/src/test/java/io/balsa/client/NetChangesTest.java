@@ -174,7 +174,7 @@ final class NetChangesTest {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.complete(failure));
         try {
-            Watch watch = client(server).watch(ALL.withPrevious(), heard::changed);
+            Watch watch = client(server).watch(ALL.withPrevious(), changes -> heard.changed(changes));
 
             assertThat(watch.failed().get())
                     .hasMessageContaining("previous values")

@@ -99,7 +99,7 @@ final class CacheWorkload implements Workload {
     }
 
     /** Has no reset method, so it depends on the net changes after a gap. */
-    private class WatchCopy implements WatchListener {
+    private static class WatchCopy implements WatchListener {
         final Map<Key, KeyValue> entries = new ConcurrentHashMap<>();
 
         @Override

@@ -95,7 +95,7 @@ final class WatchCommandTest {
                 {"type":"delete","revision":59,"key":"db/user"}
                 """;
         List<String> changes = events.lines().toList();
-        events = STARTED + events;
+        events = STARTED + String.join("\n", changes) + "\n";
         assertThat(linesOf(3, "-o", "json")).isEqualTo(changes);
     }
 
