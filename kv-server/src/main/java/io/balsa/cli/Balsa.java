@@ -56,15 +56,21 @@ public final class Balsa implements StandardStreams {
         return isTerminal.getAsBoolean();
     }
 
+    @Override
+    public boolean isAnyTerminal() {
+        return isTerminal() || hasConsole();
+    }
+
+    /** Some CI systems give their jobs a terminal, but nobody answers there, and its output is a log. */
+    private static boolean hasTerminal() {
+        return System.getenv().getOrDefault("CI", "").matches("(?i)|false|0") && hasConsole();
+    }
+
     /**
      * Returns whether the standard streams are a terminal. Java 22 to 24 have a console even if they are redirected.
-     * Some CI systems give their jobs a terminal, but nobody answers there, and its output is a log.
      */
     @SuppressWarnings("SystemConsoleNull")
-    private static boolean hasTerminal() {
-        if (Boolean.parseBoolean(System.getenv("CI"))) {
-            return false;
-        }
+    private static boolean hasConsole() {
         Console console = System.console();
         try {
             return console != null

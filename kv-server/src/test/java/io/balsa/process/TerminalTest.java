@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands on a real pseudo-terminal, which some CI systems also give to their jobs. */
+/** {@code balsa push} on a real pseudo-terminal, and in the environment of a CI job or a Git hook. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 final class TerminalTest {
@@ -43,10 +43,25 @@ final class TerminalTest {
             String push = "balsa push . --prefix p --dry-run --timeout 2m --endpoints "
                     + cluster.server("n1").http();
             assertThat(onTerminal(push, false)).contains("+ secret");
+            assertThat(onTerminal(
+                            "! balsa backup - --endpoints "
+                                    + cluster.server("n1").http(),
+                            true))
+                    .contains("a backup is binary");
             assertThat(onTerminal(push, true)).contains("create p/a").doesNotContain("secret");
             assertThat(onTerminal(push + " | cat", false))
                     .contains("create p/a")
                     .doesNotContain("secret");
         }
+    }
+
+    @Test
+    void aCheckoutOfABareRepositoryHasIgnoredFilesToo() throws Exception {
+        Path tree = Files.createDirectory(directory.resolve("tree"));
+        Files.writeString(tree.resolve(".gitignore"), ".env\n");
+        Files.writeString(tree.resolve(".env"), "secret");
+        String push = "GIT_DIR=bare GIT_WORK_TREE=tree balsa push tree --prefix p --yes --endpoints http://127.0.0.1:";
+        assertThat(onTerminal("git init -q --bare bare && ! " + push + Ports.free(), true))
+                .contains("Git ignores the file for 'p/.env'");
     }
 }

@@ -90,7 +90,7 @@ public final class BackupCommand extends ClientCommand {
             throws IOException, InterruptedException {
         StandardStreams standard = Objects.requireNonNull(streams);
         OutputArgument output = new OutputArgument(file, displayName, force);
-        if (output.isStandardOutput() && standard.isTerminal()) {
+        if (output.isStandardOutput() && standard.isAnyTerminal()) {
             throw new IllegalArgumentException("a backup is binary; redirect standard output to a file or a pipe");
         }
         VerifiedBackup written = output.write(standard.out(), (out, part) -> {

@@ -12,4 +12,7 @@ public interface StandardStreams {
 
     /** Returns whether standard input and output are a terminal, so that a command can ask a question. */
     boolean isTerminal();
+
+    /** Like {@link #isTerminal}, but also counts the terminal of a CI job, at which nobody answers. */
+    boolean isAnyTerminal();
 }

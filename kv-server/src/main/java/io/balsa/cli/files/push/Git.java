@@ -25,13 +25,15 @@ final class Git {
 
     private Git() {}
 
-    static boolean isInRepository(Path directory) {
+    static boolean isInRepository(Path directory) throws IOException {
         for (Path path = directory; path != null; path = path.getParent()) {
             if (Files.exists(path.resolve(DIRECTORY))) {
                 return true;
             }
         }
-        return false;
+        // A deployment hook checks a bare repository out into a directory without .git.
+        String workTree = System.getenv("GIT_WORK_TREE");
+        return workTree != null && directory.startsWith(Path.of(workTree).toRealPath());
     }
 
     /** Returns the tracked files, including those of submodules, and the submodules themselves. */
@@ -67,7 +69,14 @@ final class Git {
         List<String> command = new ArrayList<>(List.of("git", "-c", "core.fsmonitor="));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        if (!builder.environment().containsKey("GIT_WORK_TREE")) {
+        if (builder.environment().containsKey("GIT_WORK_TREE")) {
+            for (String name : List.of("GIT_WORK_TREE", "GIT_DIR", "GIT_INDEX_FILE")) {
+                builder.environment()
+                        .computeIfPresent(
+                                name,
+                                (same, path) -> Path.of(path).toAbsolutePath().toString());
+            }
+        } else {
             // In a hook, these would make Git take the directory for the top of the working tree.
             builder.environment().remove("GIT_DIR");
             builder.environment().remove("GIT_INDEX_FILE");

@@ -6,6 +6,7 @@ import io.balsa.client.KeyValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Keeps the files that Git ignores, which often hold secrets, out of the store and out of the diff. */
@@ -18,12 +19,14 @@ final class IgnoredFiles {
      * @param isChosen whether the user has said what to do with ignored files
      * @throws IOException if the push may include an ignored file that the user has not chosen
      */
-    static Predicate<Key> check(SourceDirectory source, boolean isChosen) throws IOException {
+    static Predicate<Key> check(SourceDirectory source, boolean isChosen, Consumer<String> warn) throws IOException {
         Set<Key> ignored;
         try {
             ignored = source.ignoredByGit();
         } catch (IOException failure) {
             if (isChosen) {
+                warn.accept(
+                        "cannot find out which files Git ignores, so no contents are shown: " + failure.getMessage());
                 return key -> true;
             }
             throw new IOException(
@@ -36,7 +39,9 @@ final class IgnoredFiles {
                 .filter(ignored::contains)
                 .toList();
         if (pushed.size() == source.files().size() && source.isIgnoredAsAWhole()) {
-            return key -> true; // The user has named an ignored directory, such as a build's output.
+            // The user has named an ignored directory, such as a build's output.
+            warn.accept("Git ignores all of these files, so their contents are not shown");
+            return key -> true;
         }
         if (!pushed.isEmpty() && !isChosen) {
             boolean isOne = pushed.size() == 1;

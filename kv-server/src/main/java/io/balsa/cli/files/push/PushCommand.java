@@ -132,7 +132,7 @@ public final class PushCommand extends ClientCommand {
         if (prune) {
             requirePresent(source.absentPaths());
         }
-        Predicate<Key> hidden = IgnoredFiles.check(source, includeIgnored || tracked);
+        Predicate<Key> hidden = IgnoredFiles.check(source, includeIgnored || tracked, this::warn);
         List<KeyValue> stored = target.list(client);
         PushChanges changes = new PushChanges(target, exclusions, prune);
         changes.compare(stored, source.files());

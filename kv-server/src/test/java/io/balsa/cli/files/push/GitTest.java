@@ -90,7 +90,8 @@ final class GitTest extends SharedServer {
         write("build/config/b", "secret");
         server.put("p/old", "secret");
         Run run = server.start("push", directory.resolve("build/config"), "--prune", "--yes", "--values")
-                .exits(0);
+                .exits(0)
+                .prints("Git ignores all");
         assertThat(run.out())
                 .contains("create p/a", "create p/b", "delete p/old")
                 .doesNotContain("secret");
