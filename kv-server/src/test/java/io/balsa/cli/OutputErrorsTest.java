@@ -52,7 +52,7 @@ final class OutputErrorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"list --scan", "list --scan -o json", "del --prefix g --dry-run"})
     void closedPipeEndsAListingQuietly(String command) throws IOException {
-        terminal.respondOnce("{" + PAGE + "}");
+        terminal.respondOnce("{" + PAGE.replace("[", "[" + ("{" + ENTRY + "},").repeat(999)) + "}");
         terminal.respond(200, "{\"items\":[],\"more\":false}");
         Pipe pipe = Pipe.open();
         pipe.source().close();
