@@ -7,6 +7,7 @@ import io.balsa.node.NodeStatus;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -315,18 +316,17 @@ final class Recovery {
     /**
      * Pauses the clients until no log grows anymore. With tiny messages and windows, lagging servers can block commits
      * and linearizable reads for a long time. A snapshot transfer counts as progress while it gets further than any
-     * before it.
+     * before it to that server.
      */
     private void awaitReplication() {
         simulation.setClientsPaused(true);
         long before = -1;
-        long mostArrived = 0;
+        Map<NodeId, SnapshotProgress> snapshots = new HashMap<>();
         for (int steps = 0; steps < REPLICATION_STEPS_MAX && lastIndexSum() > before; steps++) {
             before = lastIndexSum();
             for (int seconds = 0; seconds < NO_PROGRESS_SECONDS_MAX && lastIndexSum() <= before; seconds++) {
                 simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
-                if (snapshotBytesArrived() > mostArrived) {
-                    mostArrived = snapshotBytesArrived();
+                if (anySnapshotAdvances(snapshots)) {
                     seconds = 0;
                 }
             }
@@ -362,17 +362,10 @@ final class Recovery {
     void catchUp() {
         long least = -1;
         long applied = leastApplied();
-        long mostArrived = 0;
+        Map<NodeId, SnapshotProgress> snapshots = new HashMap<>();
         int noProgressSeconds = 0;
-        boolean mayRestart = true;
         while (applied < lastLogIndex()) {
-            long arrived = snapshotBytesArrived();
-            if (arrived < mostArrived && mayRestart) {
-                mayRestart = false; // The clients' last writes may have compacted the log past a snapshot in transit.
-                mostArrived = 0;
-            }
-            noProgressSeconds = applied > least || arrived > mostArrived ? 0 : noProgressSeconds + 1;
-            mostArrived = Math.max(mostArrived, arrived);
+            noProgressSeconds = anySnapshotAdvances(snapshots) || applied > least ? 0 : noProgressSeconds + 1;
             require(
                     noProgressSeconds <= NO_PROGRESS_SECONDS_MAX,
                     "EqualServers",
@@ -385,11 +378,30 @@ final class Recovery {
         }
     }
 
-    private long snapshotBytesArrived() {
-        return simulation.members().stream()
-                .mapToLong(SimulatedServer::receivedSnapshotBytes)
-                .max()
-                .orElseThrow();
+    private boolean anySnapshotAdvances(Map<NodeId, SnapshotProgress> snapshots) {
+        boolean advances = false;
+        for (SimulatedServer server : simulation.members()) {
+            advances |= snapshots
+                    .computeIfAbsent(server.id, id -> new SnapshotProgress())
+                    .advancesTo(server.receivedSnapshotBytes());
+        }
+        return advances;
+    }
+
+    /** How much of a snapshot one server has received. */
+    private static final class SnapshotProgress {
+        private long mostArrived;
+        private boolean mayRestart = true;
+
+        boolean advancesTo(long arrived) {
+            if (arrived < mostArrived && mayRestart) {
+                mayRestart = false; // The clients' last writes may have compacted the log past a snapshot in transit.
+                mostArrived = 0;
+            }
+            boolean advances = arrived > mostArrived;
+            mostArrived = Math.max(mostArrived, arrived);
+            return advances;
+        }
     }
 
     private long lastLogIndex() {

@@ -132,6 +132,13 @@ class SimulationTest {
         assertThat(FrozenRuns.run(1_300_003_209).counts()).containsKeys("snapshot installed", "write", "read");
     }
 
+    @Test
+    @Tag("extended")
+    void slowSnapshotMayTrailAnotherThatHasFinished() {
+        Simulation.Result result = Simulation.run(9_207_174, FrozenRuns.features(13_000_000_000L));
+        assertThat(result.counts()).containsKeys("snapshot installed", "write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
