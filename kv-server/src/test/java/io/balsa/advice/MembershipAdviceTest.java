@@ -5,6 +5,7 @@ import static io.balsa.advice.Operator.awaitFinding;
 import static io.balsa.advice.Operator.balsa;
 import static io.balsa.advice.Operator.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.advice.Operator.PrintedCommand;
 import io.balsa.advice.Operator.ReportedFinding;
@@ -67,7 +68,9 @@ final class MembershipAdviceTest {
         operator.follow(standalone.command(ADD), endpoints(n1));
         n1.stop();
         n1.start(STEADY, "--join");
-        operator.follow(standalone.command(PROMOTE), endpoints(n1));
+        // A promotion is rejected until the learner has caught up with the restarted leader.
+        await().atMost(LocalNode.WAIT_MAX)
+                .untilAsserted(() -> operator.follow(standalone.command(PROMOTE), endpoints(n1)));
         n1.awaitVoters(2);
         standalone.awaitGone();
 

@@ -90,11 +90,12 @@ final class CopiedDirectoryTest {
                 .sum();
     }
 
-    /** Without {@code --peers}, it dials the members that its directory lists. */
+    /** With {@code --join}, it dials the members that its directory lists. */
     private static ServerProcess copyOfFirst(Path directory) throws IOException {
         int httpPort = Ports.free();
         List<String> arguments = List.of(
                 "--id=n1",
+                "--join",
                 "--data-dir=" + directory.resolve("data"),
                 "--http=127.0.0.1:" + httpPort,
                 "--raft=127.0.0.1:" + Ports.free(),

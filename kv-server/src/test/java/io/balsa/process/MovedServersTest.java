@@ -28,7 +28,7 @@ final class MovedServersTest {
             for (ServerProcess follower : cluster.othersThan(leader)) {
                 follower.kill();
                 cluster.move(follower.id());
-                cluster.awaitReady(cluster.startAnother(follower.id(), "--cluster-id", CLUSTER));
+                cluster.awaitReady(cluster.startAnother(follower.id(), "--cluster-id", CLUSTER, "--join"));
                 awaitListed(cluster, follower.id());
             }
             // Both of them are needed now, and know each other by new addresses alone.

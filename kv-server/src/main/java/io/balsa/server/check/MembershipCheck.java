@@ -156,6 +156,6 @@ final class MembershipCheck {
                 + otherPeers
                 + " with empty data directories and --join instead of --peers." + advertise
                 + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run '" + additions
-                + "'. (4) Restart " + self + " with --join, and run '" + promotions + "'.";
+                + "'. (4) Restart " + self + " with --join, and run '" + promotions + "' once they have caught up.";
     }
 }
