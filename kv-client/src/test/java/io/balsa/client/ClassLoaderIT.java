@@ -22,7 +22,7 @@ final class ClassLoaderIT {
             try (BalsaClient client =
                             BalsaClient.builder().endpoints(url).deadline(wait).build();
                     Held held = client.lock("job").acquire(wait)) {
-                client.watch(Watched.prefix("app/"), changes -> {});
+                client.watch(Watched.prefix("app/").initial(), changes -> {});
                 client.elect("job", "", HealthCheck.of(() -> true), leader -> {});
                 return client.putAsync(held.name(), "v").join().modRevision();
             }
