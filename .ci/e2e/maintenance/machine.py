@@ -121,7 +121,8 @@ class Machine:
 
     def start(self, piped):
         """Starts a cluster that needs both of its nodes, and a program under each of elect and lock."""
-        self.start_server("--peers", PEERS, "--election-ms=2000-3000", "--audit-log=logs/server.audit", piped=piped)
+        self.start_server("--peers", PEERS, "--election-ms=2000-3000", "--audit-log=logs/server.audit",
+                          "--allowed-hosts=one.test", piped=piped)
         self.spawn("embedded", [*self.java, "-cp", "lib:lib/embedded.jar:lib/kv-client.jar",
                                 "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                                 "Application", PEERS, "logs/embedded.audit"], piped)

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The real servers. Starting them is slow, so several seeds share them, each with its own key prefix. */
 final class Clusters implements AutoCloseable {
+    private static final String ALLOWED_HOST = "--allowed-hosts=" + Network.HOST;
+
     /** Keys whose value is the UUID of their cluster. */
     static final String PAGES = "pages/";
 
@@ -53,6 +55,7 @@ final class Clusters implements AutoCloseable {
     void startMember(LocalNode node) throws Exception {
         node.start(
                 "--election-ms=700-1400",
+                ALLOWED_HOST,
                 LocalNode.peers(home.toArray(LocalNode[]::new)),
                 advertise(home.indexOf(node)));
         leaseTime.control(node);
@@ -75,7 +78,7 @@ final class Clusters implements AutoCloseable {
         if (leftover == null) {
             LocalNode survivor = create("n1");
             LocalNode lost = create("n2");
-            Servers.start(survivor, LocalNode.peers(survivor, lost));
+            Servers.start(survivor, ALLOWED_HOST, LocalNode.peers(survivor, lost));
             Servers.start(lost, LocalNode.peers(survivor, lost));
             survivor.awaitReady();
             lost.kill();
@@ -106,7 +109,7 @@ final class Clusters implements AutoCloseable {
     }
 
     private LocalNode startAlone(LocalNode node) throws Exception {
-        Servers.start(node, advertise(0));
+        Servers.start(node, ALLOWED_HOST, advertise(0));
         leaseTime.control(node);
         node.awaitReady();
         writePages(node);

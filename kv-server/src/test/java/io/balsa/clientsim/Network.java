@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Network implements AutoCloseable {
     static final String UNANSWERED = "unanswered";
 
-    private static final String HOST = "balsa.test";
+    static final String HOST = "balsa.test";
     private static final long DNS_CACHE_MILLIS = 30_000;
     private static final long SLOW_MILLIS = 2_000;
     private static final Pattern KEY_CALL = Pattern.compile("/v1/(kv|txn|batch).*");

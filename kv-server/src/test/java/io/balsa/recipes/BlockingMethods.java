@@ -132,6 +132,7 @@ final class BlockingMethods {
             case "Duration" -> Caller.LONG_TTL;
             case "Instant" -> Instant.EPOCH;
             case "List" -> List.of();
+            case "Collection" -> new ArrayList<>();
             case "CallOption[]" -> new CallOption[0];
             case "KeyValue" -> peer.get("sample").orElseThrow();
             case "TypedValue" -> peer.typed(TEXT).get("sample").orElseThrow();

@@ -174,7 +174,7 @@ final class BlockingMethodsTest {
         boolean isWatch = method.endsWith(".watch");
         boolean isCache = method.equals("CachedPrefix.await");
         return switch (disturbance) {
-            case INTERRUPT -> isWatch ? Caller.OK : "interrupted|InterruptedException";
+            case INTERRUPT -> "interrupted|InterruptedException";
             case CLOSE -> isWatch || isCache ? "ok|closed" : "closed";
             // Some waits do not ask the pool for another thread.
             case WAIT_THROWS ->
