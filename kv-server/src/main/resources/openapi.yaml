@@ -31,7 +31,7 @@ info:
       without valid credentials fails with 401 `unauthenticated`. A request without the required permission fails with 403
       `forbidden`, whether or not the key exists.
     * Without authentication, a server by default rejects clients on other machines, and unknown names in `Host`, with 403
-      `protected_mode`, or with 503 while it is not ready. `/livez`, `/readyz` and `/version` are exempt.
+      `protected_mode`, or with 503 while it is not ready. `/livez` and `/readyz` are exempt.
     * Every error has an `outcome` field. `not_applied` means that the write has not taken effect and never will. `unknown`
       means that the write may have taken effect or may do so later. After an unknown outcome, retry only if `retryable` is
       true; otherwise read the key first.

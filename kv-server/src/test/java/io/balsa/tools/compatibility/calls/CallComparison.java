@@ -67,7 +67,13 @@ public final class CallComparison {
     /** Starts a server that advertises another service's address, so that no client can bypass its proxy. */
     private void startServer(Path jar, Path data, String advertised) throws Exception {
         ServerProcess server = Build.of("this build", jar)
-                .server("n1", data, Path.of(data + ".log"), "--advertise-http=" + advertised, "--preset=wan");
+                .server(
+                        "n1",
+                        data,
+                        Path.of(data + ".log"),
+                        "--advertise-http=" + advertised,
+                        "--preset=wan",
+                        "--allowed-hosts=balsa.test");
         Build.start(server);
         try (BalsaClient client = BalsaClient.builder()
                 .endpoints(server.http().toString())
