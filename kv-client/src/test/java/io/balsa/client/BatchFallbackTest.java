@@ -104,7 +104,7 @@ final class BatchFallbackTest {
     }
 
     @Test
-    void olderServersRejectionAllowsARetryWithoutAnId() {
+    void rejectionOfTheFormatAllowsARetryOfWritesWithoutIds() {
         Response rejection = Response.problem(400, "bad_request", "not_applied", false);
         try (ScriptedCalls client = ScriptedCalls.warm(false)) {
             assertThat(threePuts(client, format -> rejection)).endsWith("empty binary, binary, single, single");

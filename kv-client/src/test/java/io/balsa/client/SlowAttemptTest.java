@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.internal.call.BatchLane;
-import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.ServerReport;
 import java.net.ServerSocket;
@@ -160,16 +159,8 @@ final class SlowAttemptTest {
         client.calls
                 .cluster()
                 .features()
-                .record(
-                        Endpoint.parse(ScriptedCalls.FIRST),
-                        new ServerReport(
-                                new ServerStatus("n1", "leader", 1, null, null, 9, 9, 9, ""),
-                                "",
-                                null,
-                                9,
-                                0,
-                                0,
-                                false));
+                .record(new ServerReport(
+                        new ServerStatus("n1", "leader", 1, null, null, 9, 9, 9, ""), "", null, 9, 0, 0, false));
         client.next("/v1/kv/k").respond(Response.written(57));
         assertThat(client.next("/v1/kv/queued").id()).endsWith("@9");
         assertThat(puts.get(0)).isCompleted();

@@ -197,9 +197,10 @@ final class StatusCheckTest {
     }
 
     @Test
-    void rejectedProvisionalIdIsDroppedBehindAGatewayThatRemovesOffers() {
+    void statusRenewsARejectedProvisionalIdBehindAGatewayThatRemovesOffers() {
         writeAfterStatusFailsWith(503).respond(FORGOTTEN.with("Kv-Write-Since", "-1"));
-        assertThat(client.next(PUT).id()).isEqualTo("none");
+        client.next(STATUS).respond(OFFER.with("Kv-Write-Since", "-1"));
+        assertThat(client.awaitNext(PUT).id()).isEqualTo("1@1");
     }
 
     @Test
@@ -212,16 +213,10 @@ final class StatusCheckTest {
     }
 
     @Test
-    void statusOfAnOlderReleaseSelectsTheOriginalFormForTwoSeconds() {
-        var token = client.calls.startBlocking(AccessCalls.newToken("a@b", "", null, client.calls.options()));
+    void writeHasTheProxySafeFormWhateverVersionTheStatusShows() {
+        assertThat(client.put("k")).isNotDone();
         client.next(STATUS).respond(Response.json(200, OFFER.body().replace("{", "{\"version\":\"0.5.0\",")));
-        client.next("/v1/users/a%40b/tokens");
-        assertThat(token).isNotDone();
-        for (String method : List.of("PUT", "POST")) {
-            assertThat(client.put("k")).isNotDone();
-            assertThat(client.next(PUT).request.method()).isEqualTo(method);
-            client.advanceMillis(2_000);
-        }
+        assertThat(client.next(PUT).request.method()).isEqualTo("POST");
     }
 
     @Test

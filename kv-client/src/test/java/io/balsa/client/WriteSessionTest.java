@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteSessionTest {
@@ -94,18 +95,19 @@ final class WriteSessionTest {
                 .isInstanceOf(isMember ? NotAppliedException.class : UnknownOutcomeException.class);
     }
 
+    @Test
+    void balsasOwn405AsAnErrorPageKeepsTheId() {
+        writes.add(Response.problem(405, "method_not_allowed", "not_applied", false));
+        client.put("k", "v");
+        assertThat(sent()).containsExactly("1@7", "1@7");
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void downgradeDropsTheIdOnlyIfNothingWasApplied(boolean losesResponse) {
-        if (losesResponse) {
-            writes.add(Response.drop());
-        }
-        writes.add(Response.problem(501, "not_known_to_all", "not_applied", false));
-        assertThat(client.putAsync("k", "v")
-                        .handle((put, failure) -> failure != null)
-                        .join())
-                .isEqualTo(losesResponse);
-        assertThat(sent()).containsExactly("1@7", losesResponse ? "1@7" : "none");
+    @CsvSource({"501, not_known_to_all", "400, bad_request"})
+    void rejectedWriteIsNotSentAgainWithoutItsId(int status, String code) {
+        writes.add(Response.problem(status, code, "not_applied", false));
+        assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(NotAppliedException.class);
+        assertThat(sent()).containsExactly("1@7");
     }
 
     @Test

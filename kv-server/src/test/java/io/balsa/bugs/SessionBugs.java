@@ -78,17 +78,14 @@ final class SessionBugs {
                 tested("a full store counts as a stored result", CATEGORY, MODEL)
                         .by(FATE, "\"lock_held\",", "\"lock_held\", \"space_quota\","),
                 tested("an error page from Balsa counts as its rejection", CATEGORY, MODEL)
-                        .by(FATE, "|| !isUnknownPath", "|| true"),
+                        .by(FATE, "|| !isUnknownRoute", "|| true"),
                 tested(
                                 "a write keeps its session in another cluster",
                                 CATEGORY,
                                 "client.StatusCheckTest.writeThatFollowsAReplacementUsesTheNewClustersSessions")
                         .by(FATE, "sessions = other;", ""),
-                tested(
-                                "an endpoint counts as an older release forever",
-                                CATEGORY,
-                                "client.StatusCheckTest.statusOfAnOlderReleaseSelectsTheOriginalFormForTwoSeconds")
-                        .by("client/internal/write/ServerFeatures.java", " || nanoTime.getAsLong() - until >= 0", ""),
+                tested("an error page with Balsa's 405 counts as its rejection", CATEGORY, MODEL)
+                        .by(FATE, ", \"method_not_allowed\")", ")"),
                 tested(
                                 "the client leaves a cluster that still responds",
                                 "cluster identity",

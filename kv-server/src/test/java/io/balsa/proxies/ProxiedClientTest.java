@@ -138,22 +138,21 @@ final class ProxiedClientTest {
     }
 
     @Test
-    void olderServerGetsTheOriginalRequestAndItsRenamedLockIsReleased() throws IOException {
-        HttpProxy.Handler olderServer = (request, client) -> {
-            String target = normalized(request).target().replaceAll("([?&])(method|name)=", "$1unknown=");
+    void lockThatAProxyHasRenamedIsReleased() throws IOException {
+        HttpProxy.Handler renaming = (request, client) -> {
+            String target = request.target().replace("name=%2F", "name=");
             client.forward(
                     server.httpPort,
                     new HttpProxy.Request(request.method(), target, request.headers(), request.body()));
         };
-        try (HttpProxy route = new HttpProxy(olderServer);
+        try (HttpProxy route = new HttpProxy(renaming);
                 BalsaClient client = through(route)) {
-            assertThat(client.put("older", "").version()).isEqualTo(1);
 
-            assertThatThrownBy(
-                            () -> client.lock("/older").ttl(Duration.ofHours(1)).acquire(WAIT))
+            assertThatThrownBy(() ->
+                            client.lock("/renamed").ttl(Duration.ofHours(1)).acquire(WAIT))
                     .hasMessageContaining("a proxy has changed the name");
 
-            direct.lock("older").acquire(WAIT).close();
+            direct.lock("renamed").acquire(WAIT).close();
         }
     }
 

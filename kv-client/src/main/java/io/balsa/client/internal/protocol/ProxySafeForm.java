@@ -12,8 +12,6 @@ import java.util.regex.Pattern;
  *       last delivery. Both therefore travel as a POST, with their method in the query.
  *   <li>Proxies normalize paths, so a name that needs percent-encoding moves to the query.
  * </ul>
- *
- * <p>Servers up to release 0.5.0 reject both forms without any effect, and then get the original request.
  */
 public final class ProxySafeForm {
     private static final Pattern ENCODED_NAME =
@@ -42,14 +40,5 @@ public final class ProxySafeForm {
         }
         String collection = parts.group(3) == null ? parts.group(1) : "tokens";
         return "/v1/" + collection + "?name=" + parts.group(2) + (parts.group(4) == null ? "" : "&" + parts.group(4));
-    }
-
-    public static boolean changes(HttpTransport.Request request) {
-        return !of(request).target().equals(request.target());
-    }
-
-    /** Returns whether the rewritten request has a path that older servers do not know. */
-    public static boolean needsNewPath(HttpTransport.Request request) {
-        return withNameInQuery(request.target()).startsWith("/v1/tokens?");
     }
 }

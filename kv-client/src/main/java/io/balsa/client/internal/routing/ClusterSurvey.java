@@ -254,7 +254,7 @@ public final class ClusterSurvey {
                 Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
                 var unused = exchange.reply().whenComplete((reply, failure) -> {
                     disarm.run();
-                    // Releases up to 0.4.0 report no UUID, so their servers may belong to the client's cluster.
+                    // A proxy may drop the UUID's header, so this server may belong to the client's cluster.
                     onResponse(Objects.requireNonNullElse(
                             actual, ServerReport.of(reply).status() == null ? NONE : own.uuid()));
                 });

@@ -359,7 +359,7 @@ public final class Endpoints {
     void record(Cluster of, Endpoint server, ServerReport report) {
         ServerStatus status = report.status();
         if (status != null) {
-            of.features().record(server, report);
+            of.features().record(report);
             recordResponse(server);
             recordRevision(status.revision());
             recordTerm(server, status.term());

@@ -116,11 +116,7 @@ public final class MemberDiscovery {
         tried.add(server);
         queriedAtNanos = timer.nanoTime();
         get(authenticated, server, ServerReport.STATUS, report -> {
-            Set<Endpoint> members = new HashSet<>(Objects.requireNonNullElse(report.members(), Set.of()));
-            Endpoint leader = report.leader();
-            if (leader != null) {
-                members.add(leader); // Older servers name no other member.
-            }
+            Set<Endpoint> members = Objects.requireNonNullElse(report.members(), Set.of());
             members.forEach(member -> probe(member, report.clusterId()));
             if (report.isDenied()) {
                 // Back off, because each denied request adds an entry to the server's audit log.
@@ -184,7 +180,7 @@ public final class MemberDiscovery {
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();
             ServerReport report = ServerReport.of(reply);
-            cluster.features().record(server, report);
+            cluster.features().record(report);
             then.accept(report);
         });
         exchange.start();

@@ -36,9 +36,9 @@ final class LazyWriteId implements Supplier<WriteId> {
     }
 
     /** Replaces a provisional log index. The session and sequence number stay, so the servers still detect a copy. */
-    synchronized void refreshIndex() {
+    synchronized void refreshIndex(long index) {
         WriteId sent = get();
-        id = new WriteId(sent.session(), sent.sequence(), sessions.features().firstRecentSince());
+        id = new WriteId(sent.session(), sent.sequence(), index);
         isProvisional = false;
     }
 

@@ -10,22 +10,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 
 /**
- * What one cluster's servers support. A status sets it, and an explicit rejection corrects it, because one endpoint can
- * lead to servers of several releases. Until then, the client assumes every feature. Thread-safe.
+ * What reaches one cluster's servers, and returns from them, through any proxy in between. A status sets it, and an
+ * explicit rejection corrects it. Until then, the client assumes every feature. Thread-safe.
  */
 public final class ServerFeatures {
     /** An older log index is refreshed before use, because the servers may have evicted sessions since then. */
     private static final long SINCE_AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    private static final Pattern BEFORE_PROXY_SAFE_FORM = Pattern.compile("0\\.[0-5]\\..*");
-
-    /** A feature that an endpoint can lack. It is tried again after a while, because servers are upgraded. */
+    /** A feature that a proxy can block. It is tried again after a while, because proxies are reconfigured. */
     public enum Feature {
-        /** Is tried again soon, because requests without it lack protection. */
-        PROXY_SAFE_FORM(2),
         BATCHES(10),
         BINARY_BATCHES(60);
 
@@ -71,19 +66,17 @@ public final class ServerFeatures {
     }
 
     /** Records the report if it contains a status. */
-    public synchronized void record(Endpoint endpoint, ServerReport report) {
+    public synchronized void record(ServerReport report) {
         ServerStatus status = report.status();
         if (status == null) {
             return;
         }
         hasSeenStatus = true;
         members = Objects.requireNonNullElse(report.members(), members);
-        if (BEFORE_PROXY_SAFE_FORM.matcher(status.version()).matches()) {
-            markMissing(endpoint, Feature.PROXY_SAFE_FORM);
-        }
         if (report.writeSince() >= 0) {
             offer(report.writeSince());
         } else if (sessions != Sessions.OFFERED) {
+            since = Math.max(since, status.commitIndex()); // For the writes that already have an ID.
             sessions = Sessions.NOT_OFFERED;
         }
     }
@@ -100,11 +93,6 @@ public final class ServerFeatures {
         firstRecentSince = needsStatus() ? since : firstRecentSince;
         refreshedAtNanos = nanoTime.getAsLong();
         sessions = Sessions.OFFERED;
-    }
-
-    /** Stops using sessions until the next offer. */
-    synchronized void withdrawOffer() {
-        sessions = Sessions.NOT_OFFERED;
     }
 
     /** Records a successful write whose response offers no sessions, as behind a gateway that drops the header. */

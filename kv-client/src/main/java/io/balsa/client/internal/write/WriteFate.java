@@ -8,10 +8,9 @@ import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
-import io.balsa.client.internal.protocol.ProxySafeForm;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.write.ServerFeatures.Feature;
 import io.balsa.client.internal.write.Verdict.Step;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +31,8 @@ public final class WriteFate {
 
     /** A proxy rejects a batch for its size before Balsa has all of it, and no error page has this status. */
     private static final int TOO_LARGE = 413;
+
+    private static final Set<String> UNKNOWN_ROUTE = Set.of("not_found", "method_not_allowed");
 
     private final Operation<?> operation;
     private final @Nullable IdempotencyKey key;
@@ -59,7 +60,7 @@ public final class WriteFate {
     }
 
     /** An open attempt, and what it must send. */
-    public record Sending(Endpoint endpoint, Operation<?> operation, boolean isProxySafe) {}
+    public record Sending(Endpoint endpoint, Operation<?> operation) {}
 
     /**
      * Creates the fate of a call without attempts.
@@ -91,15 +92,7 @@ public final class WriteFate {
 
     /** Returns whether the next attempt should wait for a server's status. It is safe without one. */
     public boolean needsStatus() {
-        if (!isUnsent()) {
-            return false;
-        }
-        // An older server's not_found for a new path would prove nothing, so its release must be known in advance.
-        return wantsSession
-                ? features().needsStatus()
-                : key == null
-                        && operation.batchEntry() == null
-                        && ProxySafeForm.needsNewPath(operation.request().get());
+        return wantsSession && isUnsent() && features().needsStatus();
     }
 
     public Sending begin(Endpoint endpoint) {
@@ -110,12 +103,14 @@ public final class WriteFate {
         if (needsNewRevision && key != null) {
             key.resetSince();
         }
+        if (needsNewRevision && id != null && id.isProvisional()) {
+            id.refreshIndex(features().since());
+        }
         needsNewRevision = false;
         openAttempts++;
         Operation<?> sent = mustBeAlone ? operation.alone() : operation;
         sent = id == null ? sent : sent.with(id);
-        boolean isProxySafe = features().has(endpoint, Feature.PROXY_SAFE_FORM);
-        return new Sending(endpoint, isProxySafe ? sent.proxySafe() : sent, isProxySafe);
+        return new Sending(endpoint, sent.proxySafe());
     }
 
     /** Closes an attempt that got no response. */
@@ -190,11 +185,11 @@ public final class WriteFate {
         }
     }
 
-    /** A proxy can fetch its error page from Balsa, so {@code not_found} may be the response to another request. */
+    /** A proxy can fetch its error page from Balsa, so an unknown route may be the response to another request. */
     private boolean isProof(Outcome outcome) {
-        boolean isUnknownPath = outcome instanceof Outcome.Refused refused
-                && refused.problem().code().equals("not_found");
-        return outcome.isOwnRejection() && (operation.reads() || !isUnknownPath);
+        boolean isUnknownRoute = outcome instanceof Outcome.Refused refused
+                && UNKNOWN_ROUTE.contains(refused.problem().code());
+        return outcome.isOwnRejection() && (operation.reads() || !isUnknownRoute);
     }
 
     private Step rejected(Sending attempt, Problem problem) {
@@ -204,21 +199,6 @@ public final class WriteFate {
         if (isStoredResult(problem)) {
             note(Proof.NEVER_APPLIED);
             return Step.FAIL;
-        }
-        if (id != null && (problem.code().equals("not_known_to_all") || isUnknownForm(problem))) {
-            features().withdrawOffer();
-            if (maybeApplied()) {
-                return proof == Proof.NOT_APPLIED ? Step.BACK_OFF : Step.FAIL;
-            }
-            release();
-            id = null;
-            return Step.RESEND;
-        }
-        if (attempt.isProxySafe()
-                && isUnknownForm(problem)
-                && ProxySafeForm.changes(operation.request().get())) {
-            features().markMissing(attempt.endpoint(), Feature.PROXY_SAFE_FORM);
-            return Step.RESEND;
         }
         if (problem.retryable()) {
             // A full server stays full, but another one can forward the request.
@@ -237,16 +217,6 @@ public final class WriteFate {
             case "precondition_failed", "fence_lost", "lock_held", "not_a_number", "too_large" -> true;
             case "lease_not_found" -> !operation.grantsLease(); // The first attempt's lease may have ended since.
             case Problem.FORBIDDEN -> id != null;
-            default -> false;
-        };
-    }
-
-    private static boolean isUnknownForm(Problem problem) {
-        return switch (problem.code()) {
-            case "method_not_allowed", "not_found" -> true;
-            case "bad_request" ->
-                problem.detail().startsWith("unknown parameter")
-                        || problem.detail().contains("' is not known to ");
             default -> false;
         };
     }
@@ -270,18 +240,13 @@ public final class WriteFate {
         if (openAttempts > 0) {
             return Step.BACK_OFF;
         }
-        if (id == null) {
-            needsNewRevision = true;
-            return Step.REFRESH_REVISION;
+        if (id != null && reply.writeSince() >= 0) {
+            id.refreshIndex(features().firstRecentSince());
+            return Step.RESEND;
         }
-        if (reply.writeSince() >= 0) {
-            id.refreshIndex();
-        } else {
-            features().withdrawOffer(); // A gateway drops the offers, so the status would have ruled out an ID.
-            release();
-            id = null;
-        }
-        return Step.RESEND;
+        // A status has a newer revision, and a newer log index too if a gateway drops the offers.
+        needsNewRevision = true;
+        return Step.REFRESH_REVISION;
     }
 
     /** Handles a server's request to retry. Write IDs allow for a proxy that has tried another server first. */

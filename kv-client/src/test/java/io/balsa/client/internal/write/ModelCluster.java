@@ -26,7 +26,6 @@ final class ModelCluster {
         /** If the write has an ID, the proxy first delivers it to another server. */
         REPEATED_THEN_NO_LEADER,
         TOKEN_INVALID,
-        OLDER_RELEASE,
         BATCH_REJECTED,
         // The proxy delivers the request, and then responds with an error page.
         PAGE_200,
@@ -35,6 +34,7 @@ final class ModelCluster {
         PAGE_429,
         PAGE_FOR_BATCH,
         BALSA_PAGE_AS_404,
+        BALSA_PAGE_AS_405,
         BALSA_PAGE_AS_502
     }
 
@@ -75,12 +75,12 @@ final class ModelCluster {
             case STORE_FULL -> rejection(507, "space_quota");
             case NO_LEADER, REPEATED_THEN_NO_LEADER -> rejection(503, "no_leader");
             case TOKEN_INVALID -> rejection(401, "unauthenticated");
-            case OLDER_RELEASE -> rejection(405, "method_not_allowed");
             case BATCH_REJECTED -> rejection(413, "too_large").forBatch();
             case PAGE_200, PAGE_307, PAGE_404, PAGE_429 ->
                 reply(Integer.parseInt(event.name().substring("PAGE_".length())), -1, "");
             case PAGE_FOR_BATCH -> reply(404, -1, "").forBatch();
             case BALSA_PAGE_AS_404 -> rejection(404, "not_found");
+            case BALSA_PAGE_AS_405 -> rejection(405, "method_not_allowed");
             case BALSA_PAGE_AS_502 -> reply(502, -1, problem(405, "method_not_allowed", "not_applied"));
             default -> deliver(write, event != Event.CONDITION_FAILS);
         };

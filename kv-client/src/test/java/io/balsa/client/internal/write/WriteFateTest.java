@@ -79,7 +79,7 @@ final class WriteFateTest {
             ID, BALSA_PAGE_AS_502 BALSA_PAGE_AS_404 PAGE_404 SERVED, succeeded
             ID, PAGE_200 PAGE_307 PAGE_429 PAGE_FOR_BATCH SERVED, succeeded
             ID, RESPONSE_OVERDUE NOT_SENT, succeeded
-            ID, OLDER_RELEASE OLDER_RELEASE SERVED, succeeded
+            ID, BALSA_PAGE_AS_405 BALSA_PAGE_AS_405 SERVED, succeeded
             ID, REQUEST_DELAYED CONDITION_FAILS, not applied
             ID, NOT_SENT STORE_FULL, not applied
             ID, EVICTED, unknown
@@ -89,6 +89,7 @@ final class WriteFateTest {
             PLAIN, NOT_SENT NO_LEADER BATCH_REJECTED SERVED, succeeded
             PLAIN, NO_LEADER STORE_FULL, not applied
             PLAIN, PAGE_404, unknown
+            PLAIN, BALSA_PAGE_AS_405, unknown
             """)
     void endsAsPreciselyAsTheEvidenceAllows(Write write, String events, String result) {
         Run run = new Run(
