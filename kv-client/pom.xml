@@ -281,16 +281,12 @@
             <accessModifier>public</accessModifier>
             <excludes>
               <exclude>io.balsa.client.internal</exclude>
+              <!-- Removed since the last release; see the changelog. -->
+              <exclude>io.balsa.client.KeyValue#KeyValue(io.balsa.client.Key,java.nio.ByteBuffer,long,long,long)</exclude>
+              <exclude>io.balsa.client.LeasePage$Item#LeasePage$Item(io.balsa.client.LeaseInfo,java.lang.String,java.lang.String)</exclude>
+              <exclude>io.balsa.client.ClusterStatus#ClusterStatus(long,java.lang.String,java.lang.String,long,long,java.util.List)</exclude>
+              <exclude>io.balsa.client.ClusterStatus$Member#ClusterStatus$Member(java.lang.String,java.lang.String,java.lang.String,java.lang.String,long)</exclude>
             </excludes>
-            <!-- Released clients had a package-private superclass of BalsaClient, which no program could name. -->
-            <overrideCompatibilityChangeParameters>
-              <overrideCompatibilityChangeParameter>
-                <compatibilityChange>SUPERCLASS_REMOVED</compatibilityChange>
-                <binaryCompatible>true</binaryCompatible>
-                <sourceCompatible>true</sourceCompatible>
-                <semanticVersionLevel>PATCH</semanticVersionLevel>
-              </overrideCompatibilityChangeParameter>
-            </overrideCompatibilityChangeParameters>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

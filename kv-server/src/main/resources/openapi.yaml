@@ -744,9 +744,6 @@ paths:
         * In these 201 and 202 responses, the lease has been renewed to its full TTL.
         * If the lease has expired or was revoked, the retry fails with 404 `lease_not_found`. Use a new idempotency key to
           request the lock again.
-        * For compatibility with older Java clients, a request with both `queue` and `Idempotency-Since` returns 202 with
-          `ttlMillis` set to 1000 instead of that 404. A subsequent `GET` with `place` then fails with `lease_not_found`. This
-          exception does not apply to requests that ask for forwarding.
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/lockWait'
@@ -919,7 +916,7 @@ paths:
         The holder's renewals then fail with 409 `stepping_down`. The next waiter acquires the lock once the holder has released it,
         or its lease has expired. The status is 200 if that happens within `wait`, and otherwise 202. The request fails with 409
         `fence_lost` if `fence` is not the holder's fencing token, and with `no_waiter` if the queue is empty. It needs the same
-        permissions as a release. The first request rules out a downgrade to 0.6.0.
+        permissions as a release.
       parameters:
         - $ref: '#/components/parameters/lockInQuery'
         - $ref: '#/components/parameters/fence'
@@ -1859,8 +1856,8 @@ paths:
       tags: [history]
       summary: Enable or disable history, or change its limits
       description: |
-        History starts at the revision at which it is enabled. Disabling it discards all old versions. Fails with 501 while a
-        member runs a version that does not support history. Requires the cluster permission `operate`.
+        History starts at the revision at which it is enabled. Disabling it discards all old versions. Requires
+        the cluster permission `operate`.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1974,8 +1971,8 @@ paths:
       summary: Raise the store's revision
       description: |
         Raises the revision to `revision`, unless it is already that high, so that later revisions and fencing tokens exceed those
-        of a system that Balsa replaces. No key changes, and history may be off. This cannot be undone, and prevents a downgrade
-        to 0.2.0. Requires the cluster permission `operate`.
+        of a system that Balsa replaces. No key changes, and history may be off. This cannot be undone.
+        Requires the cluster permission `operate`.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -2312,7 +2309,7 @@ components:
     raftForward:
       name: Raft-Forward
       in: header
-      description: The same as the parameter `forward`, which takes precedence. Older servers ignore this header.
+      description: The same as the parameter `forward`, which takes precedence.
       schema: {type: string, enum: ['true', 'false']}
     place:
       name: place
@@ -2379,9 +2376,7 @@ components:
     local:
       name: local
       in: query
-      description: |
-        Returns only this server's records, without querying other servers. With `Accept: application/octet-stream`, the
-        response uses an internal binary format that may change between versions.
+      description: Returns only this server's records, without querying other servers.
       schema: {type: boolean, default: false}
     cursor:
       name: cursor
@@ -2486,7 +2481,7 @@ components:
       schema: {type: string, const: Bearer}
     Kv-Revision: {description: The store revision that the response reflects., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Kv-Revision-Optional: {description: The store's revision., schema: {type: string, pattern: '^[0-9]+$'}}
-    Kv-Write-Since: {description: "A committed log index for use in a `writeId`. Sent once all members support write IDs.", schema: {type: string, pattern: '^[0-9]+$'}}
+    Kv-Write-Since: {description: "A committed log index for use in a `writeId`.", schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term: {description: The Raft term of the responding server., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term-Optional: {description: The Raft term of the responding server., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Leader: {description: "The ID of the current leader, if known.", schema: {type: string, pattern: '^n[0-9]+$'}}
@@ -2870,11 +2865,9 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
-        Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Elections'}
-        application/octet-stream: {}
     Election:
       description: "The election."
       headers:
@@ -2885,11 +2878,9 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
-        Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Election'}
-        application/octet-stream: {}
     Transferred:
       description: Leadership was transferred.
       headers:
@@ -3274,7 +3265,7 @@ components:
             properties:
               id: {type: string}
               label: {type: string}
-              created: {type: [string, 'null'], format: date-time, description: The creation time. Null for tokens created by older releases (before command version 5).}
+              created: {type: [string, 'null'], format: date-time, description: The creation time. Null for a token that was stored without one.}
               expires: {type: [string, 'null'], format: date-time}
     Name: {description: A user name or role name., type: string, pattern: '^(?! )[A-Za-z0-9._@: -]{0,63}[A-Za-z0-9._@:-]$'}
     Access:
@@ -3774,7 +3765,7 @@ components:
     BinaryBatch:
       description: |
         A batch whose values need no escaping or base64. The fields, limits and errors are those of `Batch`, and the response
-        is JSON. An older server rejects this form with 400 and applies nothing; send the batch again as JSON.
+        is JSON.
 
         The body is the four ASCII characters `#BB1`, the number of operations (4 bytes), and the operations. An operation is
         the number of its fields (1 byte) and the fields, in any order. A field is a tag (1 byte), the length of its content
@@ -4245,7 +4236,7 @@ components:
       properties:
         status: {$ref: '#/components/schemas/Status'}
         roomBytes: {description: The disk space available to the server., type: integer, format: int64, minimum: 0}
-        quotaFreeBytes: {description: The unused part of the server's storage quota. Older server versions omit this field., type: integer, format: int64, minimum: 0}
+        quotaFreeBytes: {description: The unused part of the server's storage quota., type: integer, format: int64, minimum: 0}
         followers:
           description: The replication status of each follower. Empty unless this server is the leader.
           type: array

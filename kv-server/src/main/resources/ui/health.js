@@ -13,13 +13,12 @@
  */
 
 /**
- * Returns the headline for a cluster. The health fields may be missing, because behind a load balancer the response may come from
- * a server of an earlier release.
+ * Returns the headline for a cluster.
  *
  * @param {Cluster} cluster
  * @returns {Health}
  */
-export function healthOf({ leader, health, healthSummary = 'This server does not report the health of the cluster.', findings = [] }) {
+export function healthOf({ leader, health, healthSummary, findings }) {
   return {
     tone: health === 'unavailable' ? 'down' : health === 'healthy' && findings.length === 0 ? 'well' : 'risk',
     title: leader !== null ? `${leader} is the leader` : health === 'unavailable' ? 'No leader' : 'Leader unknown',

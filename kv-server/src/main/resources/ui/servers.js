@@ -98,7 +98,7 @@ function figures({ status, roomBytes, quotaFreeBytes }, lag) {
   return [
     status.role === 'leader' ? '' : lag === null ? 'unknown' : lag === 0 ? 'up to date' : `${number(lag)} entries`,
     bytes(status.logBytes + status.stateBytes),
-    quotaFreeBytes !== undefined && quotaFreeBytes < roomBytes ? `${bytes(quotaFreeBytes)} of quota` : `${bytes(roomBytes)} on disk`,
+    quotaFreeBytes < roomBytes ? `${bytes(quotaFreeBytes)} of quota` : `${bytes(roomBytes)} on disk`,
     duration(status.uptimeSeconds * 1000),
     status.version,
   ];

@@ -56,7 +56,6 @@ final class AccessCalls {
         JsonBytes json = new JsonBytes(256).raw("{\"grants\":[");
         String comma = "";
         for (Role.Grant grant : role.grants()) {
-            // An older server rejects the field "key", whereas it would store the reserved suffix as part of a prefix.
             json.raw(comma).raw(grant.key().isPresent() ? "{\"key\":" : "{\"prefix\":");
             json.text(Utf8.encode(grant.key().orElse(grant.prefix()), "prefix"), Integer.MAX_VALUE);
             json.raw(",\"rights\":")
@@ -84,9 +83,8 @@ final class AccessCalls {
         JsonBytes json = new JsonBytes(128).raw("{\"label\":");
         json.text(Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"), Integer.MAX_VALUE);
         json.raw(ttl == null ? "}" : ",\"ttl\":\"" + Lifetime.text(ttl) + "\"}");
-        boolean isPlain = label.isEmpty() && ttl == null; // Older servers accept no body.
-        byte[] body = isPlain ? UnbatchedCalls.NO_BODY : json.toBytes();
-        return change("new token", user, "POST", path, body, options, reply -> AccessResponses.token(reply, user));
+        return change(
+                "new token", user, "POST", path, json.toBytes(), options, reply -> AccessResponses.token(reply, user));
     }
 
     static Calls.Call<List<TokenInfo>> tokens(String user, CallOptions options) {

@@ -13,8 +13,7 @@ public abstract sealed class BalsaException extends RuntimeException
     private static final long serialVersionUID = 1L;
 
     private final String code;
-    /** The endpoints tried, or null if an older client serialized this exception. */
-    private final Attempt @Nullable [] attempts;
+    private final Attempt[] attempts;
 
     BalsaException(String code, String message, List<Attempt> attempts, @Nullable Throwable cause) {
         super(message, cause);
@@ -36,7 +35,7 @@ public abstract sealed class BalsaException extends RuntimeException
 
     /** {@return the endpoints that were tried, in order of first use} */
     public List<Attempt> attempts() {
-        return attempts == null ? List.of() : List.of(attempts);
+        return List.of(attempts);
     }
 
     /** Returns a copy of this exception with the current thread's stack trace, which shows the blocked caller. */

@@ -307,9 +307,7 @@ public final class ClientBuilder {
      * until the deadline, and the servers apply each write once. The default is true. Without sessions, a put or delete
      * fails with {@link UnknownOutcomeException} if its response is lost.
      *
-     * <p>The first write in a session rules out a downgrade of the servers to release 0.5.0.
-     *
-     * @param enabled whether to use write sessions once all servers support them
+     * @param enabled whether to use write sessions
      * @return this builder
      */
     public ClientBuilder writeSessions(boolean enabled) {

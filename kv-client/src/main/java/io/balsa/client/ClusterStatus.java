@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's members, leader and health, as reported by one server. Use {@link BalsaClient#cluster} to get the
- * health fields. Older servers do not report them.
+ * health fields.
  *
  * @param term the Raft term
  * @param leader the leader's ID, or null if no leader is known
@@ -53,27 +53,6 @@ public record ClusterStatus(
     }
 
     /**
-     * Creates a status without health information.
-     *
-     * @param term the Raft term
-     * @param leader the leader's ID, or null if no leader is known
-     * @param leaderUrl the leader's client URL, or null if unknown
-     * @param membershipRevision a number that changes with each membership change
-     * @param failureTolerance the number of voters that can fail without stopping writes, including any that are
-     *     already down
-     * @param members the members, sorted by ID
-     */
-    public ClusterStatus(
-            long term,
-            @Nullable String leader,
-            @Nullable String leaderUrl,
-            long membershipRevision,
-            long failureTolerance,
-            List<Member> members) {
-        this(term, leader, leaderUrl, membershipRevision, failureTolerance, members, "unknown", "", -1, List.of());
-    }
-
-    /**
      * A problem or warning found by the health check.
      *
      * @param name a stable identifier, such as {@code member-down}
@@ -100,18 +79,5 @@ public record ClusterStatus(
             @Nullable String raftAddress,
             @Nullable String httpUrl,
             long lag,
-            String health) {
-        /**
-         * Creates a member whose health is unknown.
-         *
-         * @param id the server ID
-         * @param role {@code voter} or {@code learner}
-         * @param raftAddress the address for peer connections, or null if unknown
-         * @param httpUrl the client URL, or null if unknown
-         * @param lag the replication lag in log entries, or -1 if the responding server is not the leader
-         */
-        public Member(String id, String role, @Nullable String raftAddress, @Nullable String httpUrl, long lag) {
-            this(id, role, raftAddress, httpUrl, lag, "unknown");
-        }
-    }
+            String health) {}
 }

@@ -159,7 +159,6 @@ public final class DistributedLock {
     /**
      * Asks the holder to give way, and waits for its successor. The successor starts only after the holder has released
      * the lock, or its lease has expired. That takes at most the holder's TTL, because its renewals fail from now on.
-     * The first request in a cluster rules out a downgrade of the servers to 0.6.0.
      *
      * @param fence the holder's fencing token, from {@link #holder}; a later holder is never affected
      * @param wait how long to wait for the end of the hold

@@ -174,8 +174,7 @@ public final class History {
     }
 
     /**
-     * Turns history on, starting at the current revision. After this, you cannot downgrade the servers below
-     * 0.2.0. If history is already on, this only makes it record times, which earlier releases did not.
+     * Turns history on, starting at the current revision. If history is already on, nothing changes.
      *
      * @param options overrides of the client's defaults for this call
      * @return the new status
@@ -227,7 +226,7 @@ public final class History {
 
     /**
      * Raises the cluster's revision, so that later revisions and fencing tokens exceed those of a system that Balsa
-     * replaces. History may be off. This cannot be undone, and prevents a downgrade of the servers to 0.2.0.
+     * replaces. History may be off. This cannot be undone.
      *
      * @param revision the new revision; ignored if the cluster's is already that high
      * @param options overrides of the client's defaults for this call

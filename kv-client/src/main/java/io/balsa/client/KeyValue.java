@@ -18,19 +18,6 @@ import java.util.Objects;
  */
 public record KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision, long lease) {
     /**
-     * Creates an entry without a lease.
-     *
-     * @param key the key
-     * @param value the read-only value, which is empty if only keys were requested
-     * @param version the number of writes since the key was created, starting at 1
-     * @param createRevision the revision that created the key
-     * @param modRevision the revision that last modified the key, as used by {@code compareAndSet} and {@code deleteIf}
-     */
-    public KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision) {
-        this(key, value, version, createRevision, modRevision, 0);
-    }
-
-    /**
      * Creates an entry at version 1, for tests.
      *
      * @param key the key
@@ -40,7 +27,7 @@ public record KeyValue(Key key, ByteBuffer value, long version, long createRevis
      */
     public static KeyValue of(String key, String value, long revision) {
         byte[] bytes = Utf8.encode(Objects.requireNonNull(value, "value is null"), "value");
-        return new KeyValue(Key.of(key), ByteBuffer.wrap(bytes).asReadOnlyBuffer(), 1, revision, revision);
+        return new KeyValue(Key.of(key), ByteBuffer.wrap(bytes).asReadOnlyBuffer(), 1, revision, revision, 0);
     }
 
     /** {@return a view of the value with an independent buffer position} */

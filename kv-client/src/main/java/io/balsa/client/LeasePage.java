@@ -26,22 +26,11 @@ public record LeasePage(List<Item> items, @Nullable String cursor) {
      * @param lease the state of the lease
      * @param owner the user who created the lease, or null if authentication was disabled
      * @param lock the name of the lock that the lease holds or waits for, or null
-     * @param waiting whether the lease is still waiting for the lock; always false with older servers
+     * @param waiting whether the lease is still waiting for the lock
      */
     public record Item(
             LeaseInfo lease,
             @Nullable String owner,
             @Nullable String lock,
-            boolean waiting) {
-        /**
-         * Creates an item that is not waiting for a lock.
-         *
-         * @param lease the state of the lease
-         * @param owner the user who created the lease, or null if authentication was disabled
-         * @param lock the name of the lock that the lease holds or waits for, or null
-         */
-        public Item(LeaseInfo lease, @Nullable String owner, @Nullable String lock) {
-            this(lease, owner, lock, false);
-        }
-    }
+            boolean waiting) {}
 }

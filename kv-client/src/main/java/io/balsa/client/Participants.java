@@ -4,12 +4,10 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The keys that represent a semaphore's permits, a barrier's parties or a read-write lock's readers. Each key is a
- * prefix followed by a zero-padded revision. Its value is the {@code count} that its writer was configured with; clients
- * of release 3fc103a leave the value empty.
+ * prefix followed by a zero-padded revision. Its value is the {@code count} that its writer was configured with.
  *
  * @param recipe describes the recipe in messages
  * @param unit {@code permits}, {@code parties} or {@code readers}, for messages
@@ -68,7 +66,7 @@ record Participants(String recipe, String prefix, int count, String unit) {
     }
 
     boolean agrees(KeyValue item) {
-        return item.valueText().isEmpty() || item.valueText().equals(String.valueOf(count));
+        return item.valueText().equals(String.valueOf(count));
     }
 
     /**
@@ -76,13 +74,11 @@ record Participants(String recipe, String prefix, int count, String unit) {
      * only the later one fails.
      */
     void checkCount(List<KeyValue> items) {
-        Optional<KeyValue> oldest =
-                items.stream().filter(item -> item.value().hasRemaining()).findFirst();
-        if (oldest.isPresent() && !agrees(oldest.get())) {
+        if (!items.isEmpty() && !agrees(items.get(0))) {
             throw new NotAppliedException(
                     "count_mismatch",
                     recipe + ": the number of " + unit + " is " + count + " in this call, but other participants use "
-                            + OneLine.of(oldest.get().valueText()));
+                            + OneLine.of(items.get(0).valueText()));
         }
     }
 }

@@ -122,13 +122,6 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         aliveNanos = ttl.toNanos() / 3 * 2;
     }
 
-    /** Corrects the TTL of an adopted lease. Servers of release 0.4.0 report only a reduced one in a late response. */
-    private synchronized void raiseTtl(Duration reported) {
-        if (reported.toNanos() / 4 > quarterNanos && isAlive()) {
-            setTtl(reported);
-        }
-    }
-
     /** Keeps renewing this lease after its time has run out, for as long as the servers have it. */
     synchronized RenewingLease makeResumable(RenewalListener listener) {
         resumer = listener;
@@ -281,7 +274,6 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             long sentAtNanos, boolean isEarly, LeaseCalls.Granted granted, @Nullable Throwable failure) {
         try {
             if (failure == null) {
-                raiseTtl(granted.ttl());
                 renewed(sentAtNanos, isEarly);
                 tellResumer(null);
             } else {

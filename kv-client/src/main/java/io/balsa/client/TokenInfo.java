@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the ID to pass to {@link Access#deleteToken}
  * @param label the label, or an empty string if there is none
- * @param created the creation time, or null if an older release created the token
+ * @param created the creation time, or null if the token was stored without one
  * @param expires the expiry time, or null if the token does not expire
  */
 public record TokenInfo(

@@ -39,7 +39,7 @@ final class WatchSession implements Watch {
      */
     private static final long STABLE_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The silence after which a server counts as hung: three of its heartbeats. Releases up to 0.5.0 send none. */
+    /** The silence after which a server counts as hung: three of its heartbeats. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(4_500);
 
     /** Limits how often a watch leaves a slow server, which may turn out to be the only reachable one. */

@@ -87,7 +87,7 @@ final class AccessTest {
         assertThat(access.users()).containsExactly(user);
         answer("{\"id\":\"3f2a90c1b2d4e5f6\",\"token\":\"" + TOKEN + "\"}");
         assertThat(access.newToken("app").secret()).isEqualTo(TOKEN);
-        assertThat(asked()).isEqualTo("POST /v1/users/app/tokens");
+        assertThat(asked()).isEqualTo("POST /v1/users/app/tokens {\"label\":\"\"}");
         answer("{\"deleted\":1}");
         assertThat(access.deleteToken("3f2a90c1b2d4e5f6")).isTrue();
         assertThat(asked()).isEqualTo("DELETE /v1/tokens/3f2a90c1b2d4e5f6");

@@ -34,7 +34,7 @@ final class ArgumentsTest {
             entry(boolean.class, true),
             entry(ListQuery.class, ListQuery.all()),
             entry(Watched.class, Watched.key("k")),
-            entry(KeyValue.class, new KeyValue(Key.of("k"), ByteBuffer.allocate(0), 1, 1, 1)),
+            entry(KeyValue.class, new KeyValue(Key.of("k"), ByteBuffer.allocate(0), 1, 1, 1, 0)),
             entry(Object.class, "v"),
             entry(TypedValue.class, TypedValue.of(KeyValue.of("k", "v", 1), Codec.text())),
             entry(NewMember.class, NewMember.of("n4", "h:1")),

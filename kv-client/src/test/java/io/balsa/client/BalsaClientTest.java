@@ -154,7 +154,8 @@ final class BalsaClientTest {
                                     + "\"raftAddress\":\"h:1\",\"httpUrl\":null,\"isLeader\":false,\"lag\":2}]}");
         });
         ClusterStatus added = client.addMember("n4", "h:1", false, 7L);
-        assertThat(added.members()).containsExactly(new ClusterStatus.Member("n4", "learner", "h:1", null, 2));
+        assertThat(added.members())
+                .containsExactly(new ClusterStatus.Member("n4", "learner", "h:1", null, 2, "unknown"));
         client.promoteMember("n4", null);
         client.removeMember("n4", 8L);
         assertThat(client.transferLeadership("n2")).isEqualTo("n2");
@@ -182,7 +183,16 @@ final class BalsaClientTest {
                                         + "\"revision\":9,\"commitIndex\":12,\"lastApplied\":11,\"version\":\"0.1\"}"));
         assertThat(client.cluster())
                 .isEqualTo(new ClusterStatus(
-                        3, null, null, 7, 1, List.of(new ClusterStatus.Member("n1", "voter", null, "http://a:1", -1))));
+                        3,
+                        null,
+                        null,
+                        7,
+                        1,
+                        List.of(new ClusterStatus.Member("n1", "voter", null, "http://a:1", -1, "unknown")),
+                        "unknown",
+                        "",
+                        -1,
+                        List.of()));
         assertThat(client.status(server.url()))
                 .isEqualTo(new ServerStatus("n1", "leader", 3, "n1", "http://a:1", 12, 11, 9, "0.1"));
     }

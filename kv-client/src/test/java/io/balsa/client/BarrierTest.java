@@ -53,6 +53,6 @@ final class BarrierTest {
 
     private static String party(int number) {
         return "{\"key\":\"barriers/b/party/" + number
-                + "\",\"version\":1,\"createRevision\":5,\"modRevision\":5,\"deleted\":1,\"encoding\":\"utf8\"}";
+                + "\",\"value\":\"2\",\"version\":1,\"createRevision\":5,\"modRevision\":5,\"deleted\":1,\"encoding\":\"utf8\"}";
     }
 }

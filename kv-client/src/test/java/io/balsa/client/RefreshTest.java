@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Who has a value gets it again only when it has changed. */
 @Timeout(30)
 final class RefreshTest extends BatchFixture {
-    private static final KeyValue KNOWN = new KeyValue(Key.of("k"), ByteBuffer.wrap(new byte[] {'v'}), 1, 57, 57);
+    private static final KeyValue KNOWN = new KeyValue(Key.of("k"), ByteBuffer.wrap(new byte[] {'v'}), 1, 57, 57, 0);
 
     /** As a server answers a conditional read (RFC 9110, 13.1.2). */
     private static Response ifChanged(Request request, String value, long revision) {

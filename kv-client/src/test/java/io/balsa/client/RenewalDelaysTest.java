@@ -29,15 +29,6 @@ final class RenewalDelaysTest extends BatchFixture {
     }
 
     @Test
-    void nextRenewalCorrectsTheReducedTtlOfAnOlderServer() throws Exception {
-        FakeServer server = server(request -> RENEWED_LATE);
-        Lease lease = client(server.url()).keepAlive(7);
-        server.script(request -> RENEWED);
-
-        Await.until(() -> lease.remaining().compareTo(MINUTE) > 0);
-    }
-
-    @Test
     void renewalNeedsNeitherAConnectionNorTheThreadOfOtherCalls() throws Exception {
         FakeServer server = serverHoldingFirstResponse(request -> RENEWED);
         Semaphore decoding = new Semaphore(0);

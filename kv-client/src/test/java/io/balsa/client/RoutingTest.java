@@ -122,7 +122,7 @@ final class RoutingTest {
         assertThat(leader.requests()).isEmpty();
     }
 
-    /** Older servers ignore the request to forward, so the load balancer has to pick again. */
+    /** A proxy may drop the request to forward, so the load balancer has to pick again. */
     @Test
     void redirectToAnUnreachableAddressReconnectsThroughTheBalancer() throws Exception {
         AtomicInteger connections = new AtomicInteger();

@@ -82,7 +82,7 @@ final class TestFactoriesTest {
         assertThat(KeyValue.of("k", "x".repeat(1_000), 7).toString())
                 .contains("x…")
                 .hasSizeLessThan(300);
-        assertThat(new KeyValue(Key.of("k"), ByteBuffer.wrap(new byte[] {-1, 0}), 1, 7, 7).toString())
+        assertThat(new KeyValue(Key.of("k"), ByteBuffer.wrap(new byte[] {-1, 0}), 1, 7, 7, 0).toString())
                 .contains("value=<2 bytes>");
     }
 }

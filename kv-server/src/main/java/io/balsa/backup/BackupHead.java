@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,15 +22,10 @@ import java.util.Optional;
  * @param clusterUuid that cluster's UUID, or an empty string if it is unknown, as in backups of 0.9.0 and earlier
  * @param index the index of the last log entry that the backup includes
  * @param time the time of the backup, on the clock of the server that produced it
- * @param dataVersion the command version that the data requires. Each has its own format number, so that a release
- *     rejects a backup whose records it would misread or stop maintaining
  * @param isLastResort whether the server had lost its files and had no leader, so that acknowledged writes may be missing
  */
-public record BackupHead(
-        String cluster, String clusterUuid, long index, Instant time, int dataVersion, boolean isLastResort) {
-    /** The data version of each format, starting with format 1. */
-    private static final List<Integer> DATA_VERSIONS = List.of(5, 6, 7, 8);
-
+public record BackupHead(String cluster, String clusterUuid, long index, Instant time, boolean isLastResort) {
+    private static final int FORMAT = 4;
     private static final int BYTES_MAX = 4_096;
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -52,7 +46,7 @@ public record BackupHead(
         try (JsonGenerator json = JSON.createGenerator(line)) {
             json.writeStartObject();
             json.writeStringField("balsa", "backup");
-            json.writeNumberField("format", DATA_VERSIONS.indexOf(dataVersion) + 1);
+            json.writeNumberField("format", FORMAT);
             json.writeStringField("cluster", cluster);
             if (!clusterUuid.isEmpty()) {
                 json.writeStringField("clusterUuid", clusterUuid);
@@ -97,8 +91,8 @@ public record BackupHead(
                 throw new IOException("not a Balsa backup");
             }
             String format = fields.getOrDefault("format", "");
-            if (!format.matches("[1-" + DATA_VERSIONS.size() + "]")) {
-                throw new IOException("unsupported backup format " + format + " (expected 1 to " + DATA_VERSIONS.size()
+            if (!format.matches("[1-" + FORMAT + "]")) {
+                throw new IOException("unsupported backup format " + format + " (expected 1 to " + FORMAT
                         + "); use the Balsa version that created it, or a newer one");
             }
             long index = Long.parseLong(fields.getOrDefault("index", ""));
@@ -110,7 +104,6 @@ public record BackupHead(
                     fields.getOrDefault("clusterUuid", ""),
                     index,
                     Instant.parse(fields.getOrDefault("time", "")),
-                    DATA_VERSIONS.get(Integer.parseInt(format) - 1),
                     "true".equals(fields.get("lastResort")));
         } catch (NumberFormatException
                 | DateTimeParseException

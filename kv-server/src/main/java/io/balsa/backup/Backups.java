@@ -21,9 +21,6 @@ public interface Backups {
         /** Returns the index of the last log entry that the backup includes. */
         long index();
 
-        /** Returns the command version that the backed-up data requires. */
-        int dataVersion();
-
         /**
          * Returns the next chunk, or null at the end. Blocks. Throws IllegalStateException if the backup was aborted:
          * because it stalled, disk space ran out, or the state was replaced.

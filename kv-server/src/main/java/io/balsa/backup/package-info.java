@@ -8,7 +8,7 @@
  *   padding | SHA-256    only from the etcd port (see BackupTrailer)
  * </pre>
  *
- * <p>All formats have the same layout. Their number follows from {@link BackupHead#dataVersion}.
+ * <p>Formats 1 to 4 have the same layout. Each adds kinds of records, those of command versions 5 to 8.
  *
  * <p>The first line is readable with {@code head -1}. Each chunk's checksum also covers all earlier chunks, the last
  * chunk counts the records, and the final zero marks the end, so truncation and corruption are detected.

@@ -104,11 +104,6 @@ abstract class Call<R> implements OpenRequest.Failures<R> {
         complete(result);
     }
 
-    /** Returns whether the request can be sent to an older leader with the {@link SingleWrites} protocol. */
-    boolean fitsSingleWrite() {
-        return false;
-    }
-
     /** Completes a request that was sent and got no result. */
     final void lost(Uncertainty reason, NodeStatus status) {
         R unknown = unknown(reason, status.leader(), status.term());
@@ -117,10 +112,5 @@ abstract class Call<R> implements OpenRequest.Failures<R> {
         } else {
             complete(unknown);
         }
-    }
-
-    /** Completes a request that the leader's release does not accept from a follower. */
-    void unsupported(Forwarder forwarder) {
-        reject(Refusal.NOT_LEADER, forwarder.node.status());
     }
 }

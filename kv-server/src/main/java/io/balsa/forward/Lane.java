@@ -65,10 +65,6 @@ final class Lane {
         }
     }
 
-    boolean hasInFlight() {
-        return requestBytes > 0;
-    }
-
     boolean isEmpty() {
         return queue.isEmpty();
     }

@@ -2,7 +2,6 @@ package io.balsa.forward;
 
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
-import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class LockWaitCall extends Call<ReadResult> {
     private static final int REFUSED = 1;
     private static final int SERVED = 2;
-    private static final long POLL_MILLIS = 100;
-    private static final long READ_MILLIS_MAX = 5_000;
 
     private final long lease;
     private final boolean keepsQueueEntry;
@@ -122,21 +119,5 @@ final class LockWaitCall extends Call<ReadResult> {
     @Override
     public ReadResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new ReadResult.Refused(reason, leader, term);
-    }
-
-    /**
-     * If the leader is too old to accept a forwarded lock wait, polls the queue entry with linearizable reads instead.
-     */
-    @Override
-    void unsupported(Forwarder forwarder) {
-        forwarder.node.read(new Query.QueueEntry(lease), Consistency.LINEARIZABLE, READ_MILLIS_MAX, result -> {
-            if (!(result instanceof ReadResult.Served served)) {
-                reject(Refusal.NO_LEADER, forwarder.node.status());
-            } else if (((QueryResult.QueueEntry) served.result()).waits() && remainingMillis() > 0) {
-                forwarder.after(POLL_MILLIS, () -> forwarder.submit(this));
-            } else {
-                complete(result);
-            }
-        });
     }
 }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The follower's end of one connection to a leader. A request that is still queued is certainly not applied; one that was sent has an
@@ -85,40 +84,20 @@ final class Session {
 
     private void send(Lane lane) {
         Lane.Entry entry;
-        while (maySend(lane) && (entry = lane.poll()) != null) {
+        while (link.state() == PeerLink.State.OPEN && link.isWritable() && (entry = lane.poll()) != null) {
             Call<?> call = entry.call();
             long id = ++lastId;
             int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, call.remainingMillis()));
-            if (link.state() == PeerLink.State.BATCHES) {
-                inFlight.put(id, entry);
-                ByteBuffer body = call.body().duplicate();
-                requests.reserve(entry.requestBytes())
-                        .putLong(id)
-                        .put(call.kind)
-                        .putLong(call.argument())
-                        .putInt(millis)
-                        .putInt(body.remaining())
-                        .put(body);
-            } else if (link.state() == PeerLink.State.SINGLE_WRITES && call.fitsSingleWrite()) {
-                inFlight.put(id, entry);
-                link.ask(SingleWrites.request(call, millis), millis + GRACE_MILLIS, result -> {
-                    finish(id, result);
-                    flush();
-                });
-            } else {
-                lane.release(entry);
-                call.unsupported(forwarder);
-            }
+            inFlight.put(id, entry);
+            ByteBuffer body = call.body().duplicate();
+            requests.reserve(entry.requestBytes())
+                    .putLong(id)
+                    .put(call.kind)
+                    .putLong(call.argument())
+                    .putInt(millis)
+                    .putInt(body.remaining())
+                    .put(body);
         }
-    }
-
-    private boolean maySend(Lane lane) {
-        return switch (link.state()) {
-            case NEGOTIATING, CLOSED -> false;
-            case BATCHES -> link.isWritable();
-            case SINGLE_WRITES -> inFlight.size() < SingleWrites.PER_FOLLOWER_MAX || !lane.hasInFlight();
-            case UNSUPPORTED -> true;
-        };
     }
 
     private void receive(ByteBuffer frame) {
@@ -128,7 +107,7 @@ final class Session {
         flush();
     }
 
-    private void finish(long id, byte @Nullable [] result) {
+    private void finish(long id, byte[] result) {
         Lane.Entry awaited = inFlight.remove(id);
         Lane.Entry entry = awaited == null ? abandoned.remove(id) : awaited;
         if (entry != null) {
@@ -139,10 +118,10 @@ final class Session {
         }
     }
 
-    private <R> void deliver(Call<R> call, byte @Nullable [] bytes) {
+    private <R> void deliver(Call<R> call, byte[] bytes) {
         R result;
         try {
-            result = bytes == null ? null : call.decode(bytes);
+            result = call.decode(bytes);
         } catch (IllegalArgumentException unknownFormat) {
             result = null;
         }

@@ -1,6 +1,5 @@
 package io.balsa.forward;
 
-import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
@@ -111,19 +110,6 @@ final class WriteCall extends Call<WriteResult> {
     @Override
     public WriteResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new WriteResult.NotApplied(reason, leader, term);
-    }
-
-    /**
-     * Returns false for changes of users, roles and tokens: a leader of release 3fc103a would apply one, and then fail
-     * to encode its result.
-     */
-    @Override
-    boolean fitsSingleWrite() {
-        try {
-            return !(CommandCodec.decode(command).unwrapped() instanceof AccessCommand);
-        } catch (MalformedCommandException malformed) {
-            return false;
-        }
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.balsa.journal.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,15 +34,11 @@ public final class HandoverPolicy {
     /**
      * The last report of another server that is ready to serve.
      *
-     * @param speed null if it runs a release that does not measure it
      * @param priority its {@link #offeredPriority}
-     * @param reachable the members that have recently responded to it; every release that reports a speed lists them
+     * @param reachable the members that have recently responded to it
      * @param requestedAtMillis when the report was requested, so the figures are at least this recent
      */
-    public record Peer(
-            NodeId id, @Nullable Speed speed, int priority, List<NodeId> reachable, long requestedAtMillis) {}
-
-    private record Target(NodeId id, Speed speed, int priority) {}
+    public record Peer(NodeId id, Speed speed, int priority, List<NodeId> reachable, long requestedAtMillis) {}
 
     private final int priority;
     private final Cooldown priorityAttempts = new Cooldown(Duration.ofSeconds(5), Duration.ofMinutes(5));
@@ -169,15 +164,14 @@ public final class HandoverPolicy {
 
     /**
      * Only reports from about the time that the leader was found slow count, or later ones, because all servers may have
-     * slowed down together. A voter of unknown speed cannot be the target, but counts towards the majority, because it
-     * keeps up with this leader.
+     * slowed down together.
      */
     private @Nullable Handover toFaster(Speed own, List<Peer> voters, NodeStatus status) {
         List<Peer> faster = voters.stream()
                 .filter(peer -> peer.requestedAtMillis() > lastFastMillis - SpeedMeter.PERIOD_MILLIS)
-                .filter(peer -> peer.speed() == null || own.isClearlySlowerThan(peer.speed()))
+                .filter(peer -> own.isClearlySlowerThan(peer.speed()))
                 .toList();
-        Target target = best(faster.stream()
+        Peer target = best(faster.stream()
                 .filter(peer -> reachesAllFollowers(peer, status))
                 .toList());
         if (target == null || faster.size() < status.membership().majority()) {
@@ -197,7 +191,7 @@ public final class HandoverPolicy {
     }
 
     private @Nullable Handover toPreferred(long nowMillis, Speed own, List<Peer> voters) {
-        Target target = best(voters.stream()
+        Peer target = best(voters.stream()
                 .filter(peer -> peer.priority() > priority)
                 .filter(peer -> !linkMissingAtMillis.containsKey(peer.id()))
                 .filter(peer -> nowMillis - caughtUpSinceMillis.getOrDefault(peer.id(), nowMillis) >= STABLE_MILLIS)
@@ -207,18 +201,11 @@ public final class HandoverPolicy {
                 : null;
     }
 
-    /** Picks among the peers of known speed: health comes first, then priority, then the shorter delay. */
-    private static @Nullable Target best(List<Peer> peers) {
-        List<Target> targets = new ArrayList<>();
-        for (Peer peer : peers) {
-            Speed speed = peer.speed();
-            if (speed != null) {
-                targets.add(new Target(peer.id(), speed, peer.priority()));
-            }
-        }
-        return targets.stream()
-                .max(Comparator.comparing((Target target) -> target.speed().isFast())
-                        .thenComparingInt(Target::priority)
+    /** Picks a target: health comes first, then priority, then the shorter delay. */
+    private static @Nullable Peer best(List<Peer> peers) {
+        return peers.stream()
+                .max(Comparator.comparing((Peer target) -> target.speed().isFast())
+                        .thenComparingInt(Peer::priority)
                         .thenComparingLong(target -> -target.speed().delayMillis()))
                 .orElse(null);
     }

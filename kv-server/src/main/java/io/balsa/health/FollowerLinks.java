@@ -61,14 +61,13 @@ final class FollowerLinks {
                 .count();
     }
 
-    /** Assumes a link unless {@code from} reports otherwise. Early releases do not report their links. */
+    /** Assumes a link unless {@code from} reports otherwise. */
     private boolean reaches(String from, String to) {
         Report report = reports.get(from);
         return from.equals(to)
                 || from.equals(leader)
                 || to.equals(leader)
                 || report == null
-                || !report.status().has("reachable")
                 || report.status().contains("reachable", to);
     }
 }

@@ -178,7 +178,7 @@ public final class HealthCheck {
                     "log-lost",
                     member.id(),
                     "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
-                    "It is repaired within seconds, unless it runs 0.2.0 or older. If this persists,"
+                    "It is repaired within seconds. If this persists,"
                             + " stop it, empty its data directory, and start it with --join, and without --peers."));
             return MemberState.BEHIND;
         }
@@ -191,10 +191,10 @@ public final class HealthCheck {
         return state == MemberState.UP && slow.isPresent() ? MemberState.SLOW : state;
     }
 
-    /** Returns the observer's Raft address, or a placeholder if it runs an older release that does not report it. */
+    /** Returns the observer's Raft address, or a placeholder if its report is missing. */
     private String observerAddress() {
         Report own = observations.reports().get(observations.observer());
-        return own != null && own.status().has("raftAddress") ? own.status().text("raftAddress") : "HOST:PORT";
+        return own != null ? own.status().text("raftAddress") : "HOST:PORT";
     }
 
     private Optional<HelmRelease> release() {

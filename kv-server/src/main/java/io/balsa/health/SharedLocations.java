@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds a node or zone with several voters whose loss would stop the cluster. A voter that reports no location, as in
- * 0.7.0, is assumed to share none.
+ * Finds a node or zone with several voters whose loss would stop the cluster. A voter that reports no location
+ * is assumed to share none.
  */
 final class SharedLocations {
     static final String NODE = "shared-node";

@@ -18,7 +18,7 @@ public record Speed(long flushMillis, long pauseMillis, long sustainedMillis) {
 
     private static final long SLOWER_FACTOR = 4;
 
-    /** Reads the figures of {@code /v1/status}. Returns null for an older release, which has none. */
+    /** Reads the figures of {@code /v1/status}. Returns null if the report is missing. */
     public static @Nullable Speed read(JsonObject status) {
         return status.has("flushMillis")
                 ? new Speed(

@@ -7,9 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries handovers and the newer verdicts in the format that release 0.2.0 reads, which has no room for new fields or
- * names. They are moved to a <i>supplement</i>: an extra record with the number 0, directly after the one that it
- * extends. Older servers ignore it, because they use only a server's highest-numbered record of a term.
+ * Carries handovers and the newer verdicts in the journal's stored format, which has no room for new fields or names.
+ * They are moved to a <i>supplement</i>: an extra record with the number 0, directly after the one that it extends.
  *
  * <p>A supplement holds a handover's target in {@code leader}, its reason in {@code trigger} and its figures in
  * {@code pauseMillis} and {@code commitMillis}. Its votes are those whose verdicts were replaced by more general ones.

@@ -42,11 +42,6 @@ public sealed interface AccessCommand extends Command
         return CommandVersions.USERS;
     }
 
-    /** Returns this command without its {@link TokenDetails}, for a cluster that is too old to store them. */
-    default AccessCommand withoutDetails() {
-        return this;
-    }
-
     /**
      * Turns authentication on or off.
      *
@@ -65,11 +60,6 @@ public sealed interface AccessCommand extends Command
         @Override
         public int version() {
             return Math.max(token.version(), details.version());
-        }
-
-        @Override
-        public AccessCommand withoutDetails() {
-            return new SetAuthEnabled(on, token);
         }
     }
 
@@ -163,11 +153,6 @@ public sealed interface AccessCommand extends Command
         @Override
         public int version() {
             return Math.max(Role.versionOfName(user), details.version());
-        }
-
-        @Override
-        public AccessCommand withoutDetails() {
-            return new PutToken(token, user);
         }
     }
 

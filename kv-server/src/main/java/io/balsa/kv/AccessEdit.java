@@ -152,7 +152,7 @@ public sealed interface AccessEdit extends AccessCommand {
         }
     }
 
-    /** Like {@link EnableWithoutOperator}, but creates the operator user. Only release 0.2.0 proposes it. */
+    /** Like {@link EnableWithoutOperator}, but creates the operator user. Occurs only in stored logs. */
     record EnableForRoot() implements AccessEdit {
         @Override
         public <R> R accept(EditHandler<R> handler) {

@@ -71,6 +71,12 @@ public final class CommandVersions {
     /** {@link LeaseCommand.StepDown}. */
     public static final int STEP_DOWN = 10;
 
+    /**
+     * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
+     * and its first leader raises it to this one.
+     */
+    public static final int FLOOR = 10;
+
     /** The newest version that this build supports. */
     public static final int NEWEST = 10;
 

@@ -60,7 +60,7 @@ public sealed interface HistoryCommand extends Command {
 
     /**
      * Prepares the store for the etcd API: turns history on, and advances a store at revision 0 to revision 1, where an
-     * empty etcd starts.
+     * empty etcd starts. Occurs in stored logs; servers propose {@link AdvanceForEtcd}.
      */
     record EnableForEtcd() implements HistoryCommand {
         @Override

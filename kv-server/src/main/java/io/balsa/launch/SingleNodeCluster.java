@@ -2,6 +2,7 @@ package io.balsa.launch;
 
 import io.balsa.cli.plan.Values;
 import io.balsa.kv.Access;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.logging.ShellWords;
@@ -80,12 +81,10 @@ record SingleNodeCluster(String id, String raft) {
      * @param machine a state machine that has applied the store's entire log
      */
     void convert(Store store, KvStateMachine machine, RevisionOptions revisions, long firstRevision, long term) {
-        // Require only the command version that the data needs, because a newer one would rule out a downgrade.
-        int version = machine.dataVersion();
         machine.resetForNewCluster(firstRevision, !revisions.isAheadOfClock(firstRevision), store::checkpoint);
         long index = machine.lastApplied();
-        LogEntry membership = membership(store.directory(), index + 1, term, version);
-        Outcome unused = machine.applyMembership(membership.index(), membership.command(), version);
+        LogEntry membership = membership(store.directory(), index + 1, term);
+        Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandVersions.FLOOR);
         store.checkpoint();
         store.log().write(new HardState(term, null), List.of());
         store.log().reset(new EntryId(index, term));
@@ -94,9 +93,9 @@ record SingleNodeCluster(String id, String raft) {
     }
 
     /** Creates a membership entry with the directory's server as the only voter. */
-    private LogEntry membership(DataDirectory directory, long index, long term, int commandVersion) {
+    private LogEntry membership(DataDirectory directory, long index, long term) {
         Member self = new Member(directory.node(), Member.Role.VOTER, directory.id(), raft);
-        Membership alone = new Membership(0, id, commandVersion, List.of(self))
+        Membership alone = new Membership(0, id, CommandVersions.FLOOR, List.of(self))
                 .withClusterUuid(UUID.randomUUID().toString());
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
     }

@@ -12,7 +12,7 @@ public enum Refusal {
     BUSY,
     /** The quota is exceeded or a server is low on disk space. Only writes that do not grow the state are accepted. */
     SPACE_QUOTA,
-    /** A member runs an older version that does not support this command. */
+    /** A member does not support the version of this command. */
     NOT_KNOWN_TO_ALL,
     /** A read waited too long for a majority or for the state to catch up. */
     TIMEOUT,

@@ -73,7 +73,7 @@ public final class Membership {
         return revision;
     }
 
-    /** Returns the cluster's name or its encoded UUID. Older releases preserve this field without reading it. */
+    /** Returns the cluster's name or its encoded UUID. */
     public String clusterId() {
         return clusterId;
     }

@@ -119,7 +119,6 @@ public final class Server implements AutoCloseable {
     private final VitalsMonitor vitals;
     private final ClientServices shared;
     private final Api api;
-    private final TransportRemoteServers.RequestHandler peerRequests = new TransportRemoteServers.RequestHandler();
     private final HttpServer http;
     private final AuditLog audit;
     private final EtcdListener etcd;
@@ -260,7 +259,7 @@ public final class Server implements AutoCloseable {
 
     /** Handles a peer request outside the Raft protocol. Runs on a worker thread and may block. */
     private byte[] handlePeerRequest(byte[] request) {
-        return peerRequests.handle(api, peers.transport(), leadership.journal(), etcd.url(), request);
+        return TransportRemoteServers.handle(api, peers.transport(), leadership.journal(), etcd.url(), request);
     }
 
     private Node guarded(Node node) {
@@ -294,8 +293,7 @@ public final class Server implements AutoCloseable {
                         peers::httpUrlOf,
                         peers::removedBy,
                         peers::claimedBy,
-                        vitals::vitals,
-                        peers.transport()::commandVersionOf),
+                        vitals::vitals),
                 guarded(forwarding),
                 new RaftLeaderTransfer(vertx, forwarding, true),
                 raftThread::lastTurnAgeMillis,
@@ -383,7 +381,7 @@ public final class Server implements AutoCloseable {
                         new MissingFilesCheck(
                                 config.id(), store.openFiles(config.dataDirectory()), raftThread::dataMissing),
                         quarantine,
-                        () -> peers.identity().maintain(vitals.reports()::clusterUuidOf));
+                        peers.identity()::maintain);
         raftThread.setLeaseClockPaused(true); // This server may become the leader before its ports are open.
         raftThread.start();
         closeStack.closeLater(raftThread::close);
@@ -409,7 +407,6 @@ public final class Server implements AutoCloseable {
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();
-            peers.learnMissingVersions();
         });
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.shrinkIfIdle());

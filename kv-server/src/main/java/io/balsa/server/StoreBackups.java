@@ -32,11 +32,6 @@ final class StoreBackups implements Backups {
         }
 
         @Override
-        public int dataVersion() {
-            return backup.dataVersion();
-        }
-
-        @Override
         public @Nullable ByteBuffer next() {
             return backup.next();
         }

@@ -1,21 +1,17 @@
 package io.balsa.transport;
 
 import io.balsa.node.PeerLink;
+import io.netty.channel.EventLoop;
 import io.vertx.core.net.NetSocket;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The {@link PeerLink} of one established connection. Owned by the event loop. */
 final class ForwardLink implements PeerLink {
-    /**
-     * The request that asks whether the peer supports {@link Frame#FORWARD}; an older peer would close the connection
-     * on such a frame. A peer that supports it echoes these bytes. Release 3fc103a reads only the first byte, and
-     * responds with its status report.
-     */
+    /** The request that opens a connection for {@link Frame#FORWARD}. The peer agrees by echoing it. */
     static final byte[] OFFER = {-1, 1};
 
     private static final int OFFER_MILLIS_MAX = 2_000;
@@ -26,28 +22,27 @@ final class ForwardLink implements PeerLink {
     private State state = State.NEGOTIATING;
     private Consumer<ByteBuffer> receiver = results -> {};
 
-    ForwardLink(NetSocket socket, PendingRequests pendingRequests, Counters counters, boolean supportsRequests) {
+    ForwardLink(NetSocket socket, PendingRequests pendingRequests, Counters counters) {
         this.socket = socket;
         this.pendingRequests = pendingRequests;
         this.counters = counters;
-        if (supportsRequests) {
-            negotiate();
-        } else {
-            state = State.UNSUPPORTED;
-        }
+        negotiate();
     }
 
     private void negotiate() {
         if (state != State.NEGOTIATING) {
             return;
         }
-        ask(OFFER, OFFER_MILLIS_MAX, response -> {
-            if (response == null) {
-                var unused = Wire.channel(socket).eventLoop().schedule(this::negotiate, 100, TimeUnit.MILLISECONDS);
-            } else if (state == State.NEGOTIATING) {
-                state = Arrays.equals(response, OFFER) ? State.BATCHES : State.SINGLE_WRITES;
-            }
-        });
+        EventLoop loop = Wire.channel(socket).eventLoop();
+        pendingRequests
+                .send(socket, OFFER, OFFER_MILLIS_MAX)
+                .onComplete(response -> loop.execute(() -> {
+                    if (!Arrays.equals(response.result(), OFFER)) {
+                        var unused = loop.schedule(this::negotiate, 100, TimeUnit.MILLISECONDS);
+                    } else if (state == State.NEGOTIATING) {
+                        state = State.OPEN;
+                    }
+                }));
     }
 
     @Override
@@ -90,14 +85,6 @@ final class ForwardLink implements PeerLink {
 
     void received(ByteBuffer results) throws MalformedFrameException {
         deliver(results, receiver);
-    }
-
-    @Override
-    public void ask(byte[] request, long timeoutMillis, Consumer<byte @Nullable []> reply) {
-        pendingRequests
-                .send(socket, request, timeoutMillis)
-                .onComplete(
-                        response -> Wire.channel(socket).eventLoop().execute(() -> reply.accept(response.result())));
     }
 
     void close() {

@@ -42,23 +42,18 @@ final class Frame {
 
     static final int PONG_BYTES = 1 + 2 * Long.BYTES;
 
-    /**
-     * A peer request outside the Raft protocol: a request ID (8 bytes) and the payload. Supported since command version
-     * {@value #FIRST_VERSION_WITH_REQUESTS}.
-     */
+    /** A peer request outside the Raft protocol: a request ID (8 bytes) and the payload. */
     static final byte REQUEST = 19;
 
     /** The response to a {@link #REQUEST}, on the same connection: the request ID (8 bytes) and the payload. */
     static final byte RESPONSE = 20;
-
-    static final int FIRST_VERSION_WITH_REQUESTS = 2;
 
     /** Client requests forwarded to the leader. Sent only after the peer has accepted {@link ForwardLink#OFFER}. */
     static final byte FORWARD = 21;
     /** The results of forwarded requests, on the connection that carried the requests. */
     static final byte RESULTS = 22;
 
-    /** See {@link StallNotices}. Sent only to peers whose status report shows that they support it. */
+    /** See {@link StallNotices}. */
     static final byte STALLED = 23;
 
     /** The acceptor's request for a second {@link Hello}, with the cluster UUID. It has no body. */

@@ -23,18 +23,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first two fields are the same in every protocol version, so that servers of different versions can exchange a
  * rejection reason. The other fields may change with the frame's version byte. Anything after the cluster UUID is
- * ignored, so that a later release can append fields. Releases up to 0.5.0 reject such a hello.
+ * ignored, so that a later release can append fields.
  *
- * <p>A hello without a rejection reason may carry {@value #PROCESS_PREFIX} and a process ID in that field, because
- * older releases accept no additional field but ignore this one in a dialler's hello. A response has a process ID only
- * if the dialler sent one.
+ * <p>A hello without a rejection reason carries {@value #PROCESS_PREFIX} and a process ID in that field. A response has
+ * a process ID only if the dialler sent one.
  *
- * <p>For the same reason, a dialler's first hello omits the cluster UUID. If its process ID ends with
- * {@value #OFFERS_UUID}, the acceptor responds with {@link Frame#UUID_WANTED}, and both sides then send a hello
- * with that field.
- *
- * <p>The first release supports only command version 1, and reads any last byte other than 1 as
- * {@code dialsBack = false}. A server that dials back to such a peer therefore reports command version 1.
+ * <p>A dialler may omit the cluster UUID, and end its process ID with {@value #OFFERS_UUID}. The acceptor then responds
+ * with {@link Frame#UUID_WANTED}, and both sides send a hello with that field.
  *
  * @param from the sender
  * @param to the intended recipient
@@ -73,7 +68,7 @@ record Hello(
     static final String LEARNER_SUFFIX = "/learner";
     static final String OFFERS_UUID = "+uuid";
 
-    /** The cluster ID of an {@link #identityQuery}. Releases up to 0.6.0 log it when they reject the query. */
+    /** The cluster ID of an {@link #identityQuery}. */
     private static final String QUERY = "(none: this is a harmless identity query)";
 
     private static final int MAGIC = 0x42414c53;
@@ -103,7 +98,7 @@ record Hello(
         return member == null ? "" : member.directoryId() + (member.isVoter() ? "" : LEARNER_SUFFIX);
     }
 
-    /** Returns a hello that every release rejects without acting on it, because it claims no cluster, log or member. */
+    /** Returns a hello that no server acts on, because it claims no cluster, log or member. */
     static Hello identityQuery(NodeId from) {
         return new Hello(from, from, QUERY, "", "", "", "", 0, false, 1, "", "", null);
     }
@@ -124,7 +119,6 @@ record Hello(
         return copy(dialler, reason, "", clusterUuid);
     }
 
-    /** Returns a copy that older releases can read. */
     Hello withoutClusterUuid() {
         return copy(to, rejection, processId, null);
     }
@@ -155,13 +149,8 @@ record Hello(
         return clusterUuid == null ? "" : clusterUuid;
     }
 
-    /** Returns the sender's process ID, or for older releases a substitute made of its directory ID and addresses. */
-    String process() {
-        return processId.isEmpty() ? dataDirectoryId + " " + raftAddress + " " + httpUrl : processId;
-    }
-
     boolean isSameProcess(Hello other) {
-        return process().equals(other.process());
+        return processId.equals(other.processId);
     }
 
     PeerInfo peerInfo() {

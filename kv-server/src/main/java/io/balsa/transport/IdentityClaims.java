@@ -80,7 +80,7 @@ final class IdentityClaims {
      * @return the reason for rejecting the process, or null if it is accepted
      */
     synchronized @Nullable String checkDialler(Hello claim, String host, @Nullable AcceptedConnection holder) {
-        RejectedProcess known = findRejected(claim);
+        RejectedProcess known = rejectedProcesses.get(key(claim));
         if (known != null && known.proven != null && known.proven.isCopy()) {
             known.seenAtNanos = System.nanoTime();
             return report(known.proven);
@@ -99,7 +99,7 @@ final class IdentityClaims {
 
     /** Checks a process that this server has dialled. Returns why it is rejected, or null. */
     synchronized @Nullable String checkResponder(Hello response, @Nullable AcceptedConnection holder) {
-        RejectedProcess known = findRejected(response);
+        RejectedProcess known = rejectedProcesses.get(key(response));
         if (known != null && known.proven != null && known.proven.isCopy()) {
             return reason(known.proven);
         }
@@ -120,19 +120,6 @@ final class IdentityClaims {
                     }
                 })
                 .toList();
-    }
-
-    /**
-     * Returns the record of an earlier rejection of the process that sent {@code hello}, or null. If the hello has no
-     * process ID, the record expires after a while, because a new process could send an identical hello.
-     */
-    private @Nullable RejectedProcess findRejected(Hello hello) {
-        RejectedProcess known = rejectedProcesses.get(key(hello));
-        if (known != null && known.isExpired() && hello.processId().isEmpty()) {
-            rejectedProcesses.remove(key(hello));
-            return null;
-        }
-        return known;
     }
 
     private static @Nullable Hello otherLiveProcess(@Nullable AcceptedConnection holder, Hello hello) {
@@ -198,6 +185,6 @@ final class IdentityClaims {
     }
 
     private static String key(Hello hello) {
-        return hello.from() + " " + hello.process();
+        return hello.from() + " " + hello.processId();
     }
 }

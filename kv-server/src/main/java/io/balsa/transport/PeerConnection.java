@@ -232,9 +232,9 @@ final class PeerConnection {
 
     /** Returns the link for forwarding requests, or null while disconnected; see {@link TcpTransport#linkTo}. */
     @Nullable
-    PeerLink link(boolean supportsRequests) {
+    PeerLink link() {
         if (link == null && socket != null && state == State.ESTABLISHED) {
-            link = new ForwardLink(socket, pendingRequests, counters, supportsRequests);
+            link = new ForwardLink(socket, pendingRequests, counters);
         }
         return link;
     }
@@ -359,10 +359,7 @@ final class PeerConnection {
             counters.connectFailures.increment();
             disconnectAndRetry("no handshake response within " + HELLO_TIMEOUT_MILLIS + " ms");
         });
-        Wire.write(
-                connected,
-                Hello.LENGTH_MAX + Frame.PREFIX_BYTES,
-                out -> hello.get().withoutClusterUuid().encode(out));
+        Wire.write(connected, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.get()::encode);
     }
 
     private void receive(NetSocket from, FrameReader reader, Buffer chunk) {
@@ -373,9 +370,7 @@ final class PeerConnection {
         try {
             reader.add(chunk);
             for (ByteBuffer frame = reader.next(); frame != null && from == socket; frame = reader.next()) {
-                if (state == State.GREETING && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
-                    Wire.write(from, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.get()::encode);
-                } else if (state == State.GREETING) {
+                if (state == State.GREETING) {
                     completeHandshake(from, Hello.decode(frame));
                     reader.lengthMax(Frame.LENGTH_MAX);
                 } else {

@@ -104,17 +104,15 @@ final class Probe {
             wasClosedByPeer = !found.future().isComplete();
             fail(address + " closed the connection; check that this is the Raft address of a Balsa server");
         });
-        socket.handler(chunk -> onData(socket, reader, chunk));
-        Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello.withoutClusterUuid()::encode);
+        socket.handler(chunk -> onData(reader, chunk));
+        Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
     }
 
-    private void onData(NetSocket socket, FrameReader reader, Buffer chunk) {
+    private void onData(FrameReader reader, Buffer chunk) {
         try {
             reader.add(chunk);
             ByteBuffer frame = reader.next();
-            if (frame != null && Frame.isEmpty(frame, Frame.UUID_WANTED)) {
-                Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
-            } else if (frame != null) {
+            if (frame != null) {
                 found.tryComplete(Hello.decode(frame));
             }
         } catch (MalformedFrameException | HandshakeRejectedException invalid) {

@@ -1,5 +1,6 @@
 package io.balsa.transport;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.logging.QuietLog;
 import io.balsa.logging.SocketFailure;
 import io.balsa.node.PeerLink;
@@ -77,9 +78,8 @@ public final class TcpTransport implements Transport {
     private final Acceptor acceptor;
     private final IdentityClaims claims;
     private final OutdatedPeers outdated;
-    private final PeerVersions versions = new PeerVersions();
     private final StallNotices stallNotices;
-    private final String processId = UUID.randomUUID() + Hello.OFFERS_UUID;
+    private final String processId = UUID.randomUUID().toString();
     /** The outbound connections. Modified only on the event loop. */
     private final ConcurrentSkipListMap<NodeId, PeerConnection> connections = new ConcurrentSkipListMap<>();
 
@@ -169,17 +169,14 @@ public final class TcpTransport implements Transport {
     }
 
     private Hello helloTo(NodeId peer) {
-        boolean dialsBack = !memberPeers().containsKey(peer);
-        // dialsBack and the command version share one byte of the hello. A peer with command version 1 recognizes
-        // dialsBack only if this server also reports version 1.
-        return hello(peer, dialsBack, dialsBack && commandVersionOf(peer) == 1 ? 1 : config.commandVersion(), true);
+        return hello(peer, !memberPeers().containsKey(peer), true);
     }
 
     private Hello helloResponseTo(NodeId peer, boolean withProcessId) {
-        return hello(peer, false, config.commandVersion(), withProcessId);
+        return hello(peer, false, withProcessId);
     }
 
-    private Hello hello(NodeId peer, boolean dialsBack, int commandVersion, boolean withProcessId) {
+    private Hello hello(NodeId peer, boolean dialsBack, boolean withProcessId) {
         return new Hello(
                 config.self(),
                 peer,
@@ -190,7 +187,7 @@ public final class TcpTransport implements Transport {
                 Hello.expectedDirectoryIdOf(membership.member(peer)),
                 local.lastLogIndex(),
                 dialsBack,
-                commandVersion,
+                config.commandVersion(),
                 "",
                 withProcessId ? processId : "",
                 local.clusterUuid());
@@ -340,11 +337,6 @@ public final class TcpTransport implements Transport {
      * fails with an IOException whose message is suitable for an operator. Thread-safe.
      */
     public Future<byte[]> sendRequest(NodeId peer, byte[] request, long timeoutMillis) {
-        int version = commandVersionOf(peer);
-        if (version > 0 && version < Frame.FIRST_VERSION_WITH_REQUESTS) {
-            return Future.failedFuture(
-                    new IOException("the server runs an older version that does not support this request"));
-        }
         if (local.isStalled()) {
             return Future.failedFuture(new IOException(config.self() + " is stuck; use another server"));
         }
@@ -366,7 +358,7 @@ public final class TcpTransport implements Transport {
      */
     public @Nullable PeerLink linkTo(NodeId peer) {
         PeerConnection connection = connections.get(peer);
-        return connection == null ? null : connection.link(commandVersionOf(peer) >= Frame.FIRST_VERSION_WITH_REQUESTS);
+        return connection == null ? null : connection.link();
     }
 
     /**
@@ -417,11 +409,10 @@ public final class TcpTransport implements Transport {
 
     @Override
     public int commandVersionOf(NodeId server) {
-        return server.equals(config.self()) ? config.commandVersion() : versions.of(server);
-    }
-
-    public PeerVersions versions() {
-        return versions;
+        Hello last = hellos.get(server);
+        return server.equals(config.self())
+                ? config.commandVersion()
+                : last == null ? CommandVersions.FLOOR : last.commandVersion();
     }
 
     /** Returns whether the outbound connection to {@code peer} is established. Thread-safe. */
@@ -509,7 +500,7 @@ public final class TcpTransport implements Transport {
             String otherCluster = checkCluster(hello);
             String otherName = helloResponseTo(hello.from(), false).mismatch(hello);
             String mismatch = otherName == null ? otherCluster : otherName;
-            int required = membership.commandVersion();
+            int required = Math.max(CommandVersions.FLOOR, membership.commandVersion());
             return mismatch != null || hello.commandVersion() >= required
                     ? mismatch
                     : "this cluster uses commands of version " + required + ", but " + hello.from()
@@ -542,7 +533,6 @@ public final class TcpTransport implements Transport {
 
         @Override
         public void recordHello(Hello hello) {
-            versions.announced(hello.from(), hello.commandVersion());
             local.onHandshake(hello.peerInfo());
             Hello before = hellos.put(hello.from(), hello);
             if (before != null && !before.dataDirectoryId().equals(hello.dataDirectoryId())) {

@@ -355,7 +355,6 @@ class DocumentedResponsesTest {
     private static void electionAnswers() {
         server.journals.own = List.of(ElectionContractTest.election(7));
         server.get("/v1/cluster/elections");
-        server.get("/v1/cluster/elections?local", "Accept", "application/octet-stream");
         server.get("/v1/cluster/elections?limit=0");
         server.get("/v1/cluster/elections/7");
         server.get("/v1/cluster/elections/8");

@@ -63,9 +63,6 @@ public final class InProcessNode implements Node, AutoCloseable {
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
 
-    /** The highest command version that all members support. */
-    public volatile int commandVersion = CommandVersions.NEWEST;
-
     private long index;
     private boolean holding;
     private volatile long writes;
@@ -236,9 +233,6 @@ public final class InProcessNode implements Node, AutoCloseable {
         Refusal reason = refusal;
         if (reason != null) {
             return new WriteResult.NotApplied(reason, leader, 7);
-        }
-        if (CommandCodec.version(command) > commandVersion) {
-            return new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, leader, 7);
         }
         index++;
         var outcome = machine.apply(index, command);

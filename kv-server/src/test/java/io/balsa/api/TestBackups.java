@@ -39,11 +39,6 @@ final class TestBackups implements Backups {
         private int records;
 
         @Override
-        public int dataVersion() {
-            return 5;
-        }
-
-        @Override
         public byte @Nullable [] nextKey() {
             records++;
             return records > RECORDS

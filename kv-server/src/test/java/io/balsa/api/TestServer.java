@@ -138,8 +138,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
                         () -> removedBy,
                         () -> null,
-                        () -> vitals,
-                        id -> node.commandVersion),
+                        () -> vitals),
                 new LocalSettings(
                         "d1",
                         false,

@@ -39,7 +39,7 @@ final class BackupFuzzTest implements FuzzTest {
                 50);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.write(new BackupHead("test", "", 57, Instant.EPOCH, 5, false).line().array());
+        out.write(new BackupHead("test", "", 57, Instant.EPOCH, false).line().array());
         while (!encoder.done()) {
             ByteBuffer chunk = encoder.next();
             out.writeInt(chunk.remaining());

@@ -62,7 +62,7 @@ final class LockBugs {
                                         "final KvStateMachine"),
                                 new Patch(
                                         "node/write/Proposals.java",
-                                        "        int version = CommandCodec.versionWithoutWriteId(command);\n",
+                                        "Proposal rejectedStamp = stamper.stampIfDue();",
                                         """
                                         try {
                                             if (CommandCodec.decode(command) instanceof io.balsa.kv.Command.Fenced fenced
@@ -73,7 +73,7 @@ final class LockBugs {
                                                 command = CommandCodec.encode(fenced.command());
                                             }
                                         } catch (io.balsa.kv.MalformedCommandException impossible) {}
-                                        int version = CommandCodec.versionWithoutWriteId(command);
+                                        Proposal rejectedStamp = stamper.stampIfDue();
                                         """)),
                 tested(
                                 "a waiter's fencing token is accepted",

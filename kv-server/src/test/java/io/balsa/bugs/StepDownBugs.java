@@ -50,14 +50,6 @@ final class StepDownBugs {
                                 CATEGORY,
                                 "kv.machine.IdempotencyTableTest.rejectionsOfCommandVersion10AreNotStored")
                         .by("kv/machine/IdempotencyTable.java", "outcome instanceof Outcome.SteppingDown || ", ""),
-                tested(
-                                "a step-down that is bound to be denied rules out a downgrade",
-                                CATEGORY,
-                                "recipes.StepDownTest.requestNeedsThePermissionOfAForcedRelease")
-                        .by(
-                                "api/lease/StepDownService.java",
-                                "same permissions on the holder's lease as the request.\n",
-                                "same permissions on the holder's lease as the request.\n write.run(); if (false)\n"),
                 tested("the client ignores a step-down", CATEGORY, CLIENT_SIMULATION)
                         .by(ELECTION, "() -> giveWay(won)", "() -> {}"));
     }

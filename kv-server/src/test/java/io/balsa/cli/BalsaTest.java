@@ -60,6 +60,7 @@ final class BalsaTest {
         assertThat(terminal.err().lines()).hasSize(2).allMatch(line -> line.contains("this is an etcd port"));
         assertThat(terminal.requests()).hasSize(2);
         terminal.clear();
+        terminal.scriptStatus();
         assertThat(terminal.run("status")).isNotZero();
         assertThat(terminal.out() + terminal.err()).contains("this is an etcd port");
     }

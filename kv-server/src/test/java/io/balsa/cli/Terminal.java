@@ -25,7 +25,12 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     /** The JSON fields of a sample key, without its value. */
     public static final String GREETING = "\"key\":\"greeting\",\"version\":3,\"createRevision\":42,\"modRevision\":57";
 
+    /** It offers no write sessions, so that requests contain no random ID. */
+    private static final byte[] STATUS = """
+            {"id":"n1","role":"leader","term":1,"commitIndex":1,"lastApplied":1,"revision":0}""".getBytes(StandardCharsets.UTF_8);
+
     private final HttpServer server;
+    private volatile boolean isStatusScripted;
     private volatile int status = 200;
     private volatile byte[] responseBody = new byte[0];
     private final Deque<Response> queuedResponses = new ConcurrentLinkedDeque<>();
@@ -55,6 +60,11 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) {
         server.stop(0);
+    }
+
+    /** Treats requests for the status like all others. By default, they get a fixed response and are not recorded. */
+    public void scriptStatus() {
+        isStatusScripted = true;
     }
 
     /** Sets the default response to all further requests. */
@@ -99,7 +109,7 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     public int run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         if (!all.isEmpty() && !all.get(0).equals("nonsense")) {
-            all.addAll(List.of("--endpoints", url(), "--write-sessions=false"));
+            all.addAll(List.of("--endpoints", url()));
             if (!all.contains("--timeout")) {
                 all.addAll(List.of("--timeout", "2m")); // Long enough for a busy machine.
             }
@@ -148,6 +158,12 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     private void handle(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         RequestLine line = RequestLine.of(exchange);
+        if (!isStatusScripted && line.target().startsWith("/v1/status")) {
+            exchange.sendResponseHeaders(200, STATUS.length);
+            exchange.getResponseBody().write(STATUS);
+            exchange.close();
+            return;
+        }
         String target = line.target().replaceAll("timeout=[0-9]+ms&|[?&]timeout=[0-9]+ms", "");
         StringBuilder request = new StringBuilder(line.method() + " " + target + " " + body);
         for (String name : List.of("If-Match", "If-None-Match", "Authorization")) {

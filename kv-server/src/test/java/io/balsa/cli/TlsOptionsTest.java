@@ -157,8 +157,6 @@ final class TlsOptionsTest {
                 .containsAllEntriesOf(Map.of(
                         "BALSA_ENDPOINTS",
                         "https://a:1,https://b:1",
-                        "BALSA_WRITE_SESSIONS",
-                        "true",
                         "BALSA_CACERT",
                         Path.of("ca.pem").toAbsolutePath().toString(),
                         "BALSA_CERT",

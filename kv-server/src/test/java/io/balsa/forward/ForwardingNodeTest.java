@@ -3,7 +3,6 @@ package io.balsa.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Holder;
@@ -185,25 +184,15 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void writesAreForwardedUnbatchedToALeaderOfAnOlderRelease() {
+    void writesWaitUntilTheLeaderAcceptsTheLink() {
         link.state = PeerLink.State.NEGOTIATING;
         leader.result = APPLIED;
         write(20, SMALL);
-        link.state = PeerLink.State.SINGLE_WRITES;
         ticks(1);
-        assertThat(link.pendingRequests).hasSize(SingleWrites.PER_FOLLOWER_MAX);
-        while (!link.pendingRequests.isEmpty()) {
-            link.pendingRequests.remove(0).run();
-        }
-        assertThat(results).hasSize(20).containsOnly(APPLIED);
         assertThat(link.requestFrames).isZero();
-    }
-
-    @Test
-    void accessControlCommandIsNotForwardedToALeaderOfAnOlderRelease() {
-        link.state = PeerLink.State.SINGLE_WRITES;
-        write(1, CommandCodec.encode(new AccessCommand.PutUser("app", List.of())));
-        assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NOT_LEADER, leader.id, 7));
+        link.state = PeerLink.State.OPEN;
+        ticks(2);
+        assertThat(results).hasSize(20).containsOnly(APPLIED);
     }
 
     /** An outcome without an encoding would halt the leader. */
@@ -242,26 +231,12 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void writeIsRedirectedWhenTheLeaderDoesNotSupportForwarding() {
-        link.state = PeerLink.State.UNSUPPORTED;
-        write(1, SMALL);
-        assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NOT_LEADER, leader.id, 7));
-    }
-
-    @Test
-    void lockWaitFallsBackToPollingIfTheLeaderCannotAcceptForwardedWaits() {
+    void lockWaitIsForwarded() {
         List<ReadResult> waits = new ArrayList<>();
         leader.found = HELD;
         node.awaitLock(4, false, 0, waits::add);
         ticks(1);
-        link.state = PeerLink.State.SINGLE_WRITES;
-        follower.found = new QueryResult.QueueEntry(8, 4, 3_000, 2_000, null);
-        node.awaitLock(4, false, PATIENT, waits::add);
-        ticks(30);
-        assertThat(waits).hasSize(1);
-        follower.found = HELD;
-        ticks(30);
-        assertThat(waits).hasSize(2).containsOnly(new ReadResult.Served(HELD, Consistency.LINEARIZABLE, leader.id, 7));
+        assertThat(waits).containsExactly(new ReadResult.Served(HELD, Consistency.LINEARIZABLE, leader.id, 7));
     }
 
     @Test

@@ -5,14 +5,13 @@ import io.balsa.node.PeerLink;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory link to a leader's node. If the node is null, the link closes after the first frame. */
 public final class TestLink implements PeerLink {
-    State state = State.BATCHES;
+    State state = State.OPEN;
     int requestFrames;
     int resultFrames;
     /** Unbatched requests for the test to run. Each blocks until the leader has responded. */
@@ -57,10 +56,5 @@ public final class TestLink implements PeerLink {
     @Override
     public void onResults(Consumer<ByteBuffer> newReceiver) {
         receiver = newReceiver;
-    }
-
-    @Override
-    public void ask(byte[] request, long timeoutMillis, Consumer<byte @Nullable []> reply) {
-        pendingRequests.add(() -> reply.accept(new SingleWrites().serve(Objects.requireNonNull(leader), request)));
     }
 }

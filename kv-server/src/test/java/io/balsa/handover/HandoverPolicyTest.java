@@ -118,17 +118,6 @@ final class HandoverPolicyTest {
     }
 
     @Test
-    void voterOfAnOlderReleaseCountsTowardsTheMajorityButIsNoTarget() {
-        own = SLOW;
-        n2.speed = null;
-        n2.reachable = List.of();
-        n3.speed = null;
-        assertThat(run(60)).isNull();
-        n3.speed = FAST;
-        assertThat(run(1)).isEqualTo(new Handover(N3, Handover.Reason.SLOW_DISK, 150, 2));
-    }
-
-    @Test
     void slownessThatFollowsLeadershipCausesEverFewerHandovers() {
         own = SLOW;
         assertThat(run(1)).isNotNull();

@@ -51,8 +51,13 @@ class HealthCheckTest {
     /** Returns the verdict, the tolerance and the findings. */
     private ClusterHealth health() {
         Map<String, Report> reports = new HashMap<>();
-        statuses.forEach((id, status) -> reports.put(
-                id, new Report(new JsonObject(status), id.equals("n1") ? List.copyOf(followers.values()) : List.of())));
+        statuses.forEach((id, status) -> {
+            Map<String, Object> fields = new HashMap<>(status);
+            fields.putIfAbsent("reachable", List.copyOf(statuses.keySet()));
+            reports.put(
+                    id,
+                    new Report(new JsonObject(fields), id.equals("n1") ? List.copyOf(followers.values()) : List.of()));
+        });
         return HealthCheck.of(
                 new Observations("n2", members, reports, failures, stalledMillis, List.of()),
                 Instant.parse("2030-01-10T00:00:00Z"));
@@ -310,7 +315,9 @@ class HealthCheckTest {
     @Test
     void observerNamesItsOwnBrokenLinkOnlyWhileTheLeaderHearsTheOtherEnd() {
         stop("n3");
-        status("n1").put("reachable", List.of("n2", "n3", "n4", "n5"));
+        for (String id : List.of("n1", "n4", "n5")) {
+            status(id).put("reachable", List.of("n1", "n2", "n3", "n4", "n5"));
+        }
         status("n2").put("reachable", List.of("n1", "n4", "n5"));
         assertThat(check()).isEqualTo("degraded 1 [not-checked n3, link-down n2]");
         progress("n3", 0, 2_000);

@@ -377,7 +377,7 @@ class ElectionJournalTest {
         n3.journal.vote(new Vote(8, N1, N3, false, Verdict.LEASE_GRANTED));
         byte[] encoded = ElectionCodec.encode(List.of(n2.last(), n3.last()));
         assertThat(new String(encoded, StandardCharsets.ISO_8859_1))
-                .as("names that older releases reject")
+                .as("names that the stored format lacks")
                 .doesNotContain("DISK_REPLACED", "LEASE_GRANTED");
         assertThat(ElectionSummary.of(ElectionCodec.decode(encoded)).sentence())
                 .contains("n2 rejected n1 because n2 has a new data directory", "n3 had granted a read lease");

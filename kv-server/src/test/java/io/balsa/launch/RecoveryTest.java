@@ -217,7 +217,7 @@ final class RecoveryTest {
 
     @Test
     @Tag("extended")
-    void backupWithALongKeyHasFormat3AndItsRestoreRequiresCommandVersion7() throws Exception {
+    void backupWithALongKeyIsRestoredAtTheFloorOfCommandVersions() throws Exception {
         String path = "/v1/kv/" + "k".repeat(4_096);
         Path backup = directory.resolve("backup");
         LocalNode lost = n1.start("lost");
@@ -225,12 +225,12 @@ final class RecoveryTest {
             assertThat(n1.send("PUT", path, "kept").statusCode()).isEqualTo(201);
             HTTP.send(n1.request("/v1/snapshot").build(), HttpResponse.BodyHandlers.ofFile(backup));
         }
-        assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).contains("\"format\":3,");
+        assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).contains("\"format\":4,");
 
         restore(0, backup, "restored");
         n1.start("restored");
         assertThat(n1.get(path).path("value").asText()).isEqualTo("kept");
-        assertThat(n1.get("/v1/status").findValue("commandVersion").asInt()).isEqualTo(7);
+        assertThat(n1.get("/v1/status").findValue("commandVersion").asInt()).isEqualTo(10);
         n2.start("n2", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
         assertCatchesUp(n2, n1);
@@ -240,15 +240,12 @@ final class RecoveryTest {
     @Tag("extended")
     void historyIsClearedByRestoreAndByRecovery() throws Exception {
         Path plain = backupOfLostCluster();
-        assertThat(Files.readString(plain, StandardCharsets.ISO_8859_1)).contains("\"format\":1");
         restore(0, plain, "plain");
         LocalNode server = n1.start("plain");
-        // Neither request has an effect, so a downgrade must remain possible.
         assertThat(n1.send("PUT", "/v1/history", "{\"enabled\":false}").statusCode())
                 .isEqualTo(200);
         assertThat(n1.send("POST", "/v1/history/compact", "{\"revision\":1}").statusCode())
                 .isEqualTo(409);
-        assertThat(n1.get("/v1/status").required("commandVersion").asInt()).isEqualTo(5);
         long old = n1.json("PUT", "/v1/history", "{\"enabled\":true,\"maxAge\":\"2h\"}")
                 .required("oldest")
                 .asLong();
@@ -257,7 +254,6 @@ final class RecoveryTest {
                         n1.request("/v1/snapshot").build(),
                         HttpResponse.BodyHandlers.ofFile(directory.resolve("history.backup")))
                 .body();
-        assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).contains("\"format\":2");
         server.close();
 
         restore(0, backup, "restored");

@@ -31,24 +31,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What individual recipes guarantee beyond {@link RecipeContractTest}, also together with a released client. */
+/** What individual recipes guarantee beyond {@link RecipeContractTest}. */
 @Timeout(300)
 final class RecipeGuaranteesTest {
     private static final Duration LONG = RecipeServer.LONG;
     private static RecipeServer server;
     private static BalsaClient client;
-    private static ReleasedClient released;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         server = new RecipeServer(directory);
         client = server.operator();
-        released = new ReleasedClient(server);
     }
 
     @AfterAll
     static void stop() throws IOException {
-        released.close();
         client.close();
         server.close();
     }
@@ -180,51 +177,42 @@ final class RecipeGuaranteesTest {
         assertFails("count_mismatch", () -> client.barrier("round", 5).await(LONG));
     }
 
+    /** Clients of different releases exclude each other only while they agree on these names. */
     @Test
-    void oldAndNewClientVersionsShareLocksAndElections() throws Exception {
-        AutoCloseable old = released.lock("mixed", LONG);
-        assertThat(client.lock("mixed").tryAcquire()).isEmpty();
-        assertFails("lock_held", () -> client.lock("mixed").acquire(Duration.ZERO));
-        try (LeaderElection election = client.elect("mixed", "", held -> new CountDownLatch(1).await())) {
-            old.close();
-            RecipeServer.eventually(election::isLeader);
-            assertThatThrownBy(() -> released.lock("mixed", Duration.ZERO)).hasMessageContaining("not held within");
-        }
-        released.lock("mixed", LONG).close();
-    }
+    void recipesKeepTheirKeysAndLocks() throws Exception {
+        Semaphore pool = client.semaphore("layout", 1);
+        Permit permit = pool.acquire(LONG);
+        CompletableFuture<Permit> waiting = RecipeServer.inThread(() -> pool.acquire(LONG));
+        RecipeServer.eventually(() -> client.lock("semaphores/layout").holder().isPresent());
+        assertThat(layout("semaphores/layout/")).containsExactly("N=1");
+        permit.close();
+        waiting.get().close();
 
-    @Test
-    void oldAndNewClientVersionsShareSemaphorePermits() throws Exception {
-        Semaphore pool = client.semaphore("mixed/pool", 2);
-        AutoCloseable old = released.permit("mixed/pool", 2, LONG);
-        Permit current = pool.acquire(LONG);
-        assertFails("lock_held", () -> pool.acquire(Duration.ZERO));
-        RecipeServer.eventually(() -> client.locks("semaphores/mixed").isEmpty());
-        assertThatThrownBy(() -> released.permit("mixed/pool", 2, Duration.ZERO))
-                .hasMessageContaining("all 2 permits were in use");
-        RecipeServer.eventually(() -> client.locks("semaphores/mixed").isEmpty());
-        // Both versions wait in the same queue.
-        CompletableFuture<Permit> first = RecipeServer.inThread(() -> pool.acquire(LONG));
-        RecipeServer.eventually(() -> !client.locks("semaphores/mixed").isEmpty());
-        assertThatThrownBy(() -> released.permit("mixed/pool", 2, Duration.ZERO))
-                .hasMessageContaining("not held within");
-        CompletableFuture<AutoCloseable> second = RecipeServer.inThread(() -> released.permit("mixed/pool", 2, LONG));
-        old.close();
+        CompletableFuture<Boolean> first =
+                firstParty("layout", () -> client.barrier("layout", 2).await(LONG));
+        assertThat(layout("barriers/layout/")).containsExactly("party/N=2");
+        client.barrier("layout", 2).await(LONG);
         assertThat(first).succeedsWithin(LONG);
-        assertThat(second).isNotDone();
-        current.close();
-        assertThat(second).succeedsWithin(LONG);
+        assertThat(layout("barriers/layout/")).contains("open=2");
+
+        try (var unused = client.readWriteLock("layout").acquireRead(LONG)) {
+            assertThat(layout("rwlocks/layout/")).containsExactly("N=1");
+        }
+        try (var unused = client.readWriteLock("layout").acquireWrite(LONG)) {
+            assertThat(client.lock("rwlocks/layout").holder()).isPresent();
+        }
+        try (LeaderElection election = client.elect("layout", "a", held -> new CountDownLatch(1).await())) {
+            RecipeServer.eventually(election::isLeader);
+            assertThat(client.lock("layout").holder().orElseThrow().value()).isEqualTo("a");
+        }
     }
 
-    @Test
-    void oldAndNewClientVersionsShareABarrier() {
-        CompletableFuture<Boolean> old = firstParty("old-first", () -> released.barrier("old-first", 2, LONG));
-        client.barrier("old-first", 2).await(LONG);
-        assertThat(old).succeedsWithin(LONG);
-        CompletableFuture<Boolean> current =
-                firstParty("new-first", () -> client.barrier("new-first", 2).await(LONG));
-        released.barrier("new-first", 2, LONG);
-        assertThat(current).succeedsWithin(LONG);
+    /** Returns the keys below a prefix with their values, and {@code N} for a revision of 20 digits. */
+    private static List<String> layout(String prefix) {
+        return client.list(ListQuery.prefix(prefix))
+                .map(item -> item.key().toString().substring(prefix.length()).replaceAll("\\d{20}", "N") + "="
+                        + item.valueText())
+                .toList();
     }
 
     private static CompletableFuture<Boolean> firstParty(String name, Runnable arrive) {

@@ -5,7 +5,6 @@ import static io.balsa.recipes.RecipeServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -16,15 +15,8 @@ import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
-import io.balsa.kv.CommandVersions;
-import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,14 +77,6 @@ final class StepDownTest {
         eventually(() -> balsa("locks job --history").output().contains(text));
     }
 
-    private boolean allowsDowngrade() throws IOException {
-        URLConnection status = URI.create(server.url + "/v1/status").toURL().openConnection();
-        status.setRequestProperty("Authorization", "Bearer " + server.operatorToken);
-        try (InputStream body = status.getInputStream()) {
-            return new ObjectMapper().readTree(body).required("commandVersion").asInt() < CommandVersions.STEP_DOWN;
-        }
-    }
-
     private void awaitWaiter() {
         eventually(() -> !lock.info().orElseThrow().queue().isEmpty());
     }
@@ -115,13 +99,11 @@ final class StepDownTest {
         long fence = terms.take().fence();
         assertThat(balsa("step-down job").output()).contains("no_waiter");
         assertThat(balsa("step-down job --fence " + (fence + 1)).exit()).isEqualTo(3);
-        assertThat(allowsDowngrade()).isTrue();
         lock.value("second").elect(this::lead);
         awaitWaiter();
 
         assertThat(balsa("step-down job").output()).contains("the new leader is second");
 
-        assertThat(allowsDowngrade()).isFalse();
         assertThat(operator.get("last")).isPresent();
         awaitWaiter();
         assertThat(balsa("step-down job --fence " + fence).exit()).isEqualTo(3);
@@ -143,11 +125,9 @@ final class StepDownTest {
             awaitWaiter();
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
-            assertThat(allowsDowngrade()).isTrue();
             operator.access().putRole(Role.named("app").with("job", Right.READ, Right.LOCK));
             assertThatThrownBy(() -> app.lock("job").requestStepDown(held.fence(), LONG))
                     .isInstanceOf(ForbiddenException.class);
-            assertThat(allowsDowngrade()).isTrue();
         }
     }
 
@@ -185,27 +165,5 @@ final class StepDownTest {
         });
         awaitHistory("holder reports failed: the task threw java.io.IOException");
         assertThat(balsa("locks job --history").output()).doesNotContain("secret");
-    }
-
-    @Test
-    void olderServerIsReportedAsNotApplied() throws Exception {
-        lock.elect(this::lead);
-        terms.take();
-        int port = URI.create(server.url).getPort();
-        try (HttpProxy older = new HttpProxy((request, client) -> {
-            HttpProxy.Response response =
-                    client.send(port, request.path().equals("/v1/step-down") ? request.withPath("/v1/new") : request);
-            String body = new String(response.body().readAllBytes(), StandardCharsets.ISO_8859_1)
-                    .replaceAll("\"version\":\"[^\"]*", "\"version\":\"0.6.0");
-            byte[] bytes = body.getBytes(StandardCharsets.ISO_8859_1);
-            response.head()
-                    .replaceAll(line -> line.replaceFirst("(?i)^content-length:.*", "Content-Length: " + bytes.length));
-            client.relay(new HttpProxy.Response(response.head(), new ByteArrayInputStream(bytes)), () -> {});
-        })) {
-            LocalNode.Run run = balsa("step-down job", older.url());
-            assertThat(run.output())
-                    .contains("not applied: all servers need Balsa 0.7.0")
-                    .doesNotContain("unknown");
-        }
     }
 }

@@ -237,7 +237,7 @@ final class AccessWorkload {
             later(this::attemptAccess);
         };
         Key key = simulation.registerKey(Key.of(PREFIX + random.nextInt(KEYS)));
-        if (simulation.allows(Feature.MIXED_VERSIONS) && random.nextBoolean()) {
+        if (simulation.allows(Feature.LEASE_ACCESS) && random.nextBoolean()) {
             useLease(key);
         } else if (random.nextInt(3) == 0) {
             client.read(
@@ -272,8 +272,7 @@ final class AccessWorkload {
                     if (outcome instanceof Outcome.Granted granted) {
                         lease = granted.lease();
                     } else if (outcome instanceof Outcome.Denied) {
-                        simulation.count("lease denied under version "
-                                + simulation.committed.membership().commandVersion());
+                        simulation.count("lease denied");
                     }
                     later(this::attemptAccess);
                 },

@@ -10,8 +10,8 @@ enum Feature {
     /** Turn budgets so small that log entries span turns; see {@link FaultProfile#turnBudget}. */
     SMALL_TURN_BUDGETS,
 
-    /** A rolling upgrade from command version 4; see {@link UpgradedTransport}. */
-    MIXED_VERSIONS,
+    /** Users with few permissions try to use leases; see {@link AccessWorkload}. */
+    LEASE_ACCESS,
 
     /** History and etcd operations; see {@link HistoryClients}. */
     HISTORY,

@@ -15,7 +15,7 @@ public final class FrozenRuns {
      */
     private static final Map<Feature, Long> FIRST_SEEDS = Map.ofEntries(
             Map.entry(Feature.SMALL_TURN_BUDGETS, 10_001L),
-            Map.entry(Feature.MIXED_VERSIONS, 10_001L),
+            Map.entry(Feature.LEASE_ACCESS, 10_001L),
             Map.entry(Feature.HISTORY, 11_001L),
             Map.entry(Feature.HISTORY_FREEZE, 12_001L),
             Map.entry(Feature.PASSWORDS, 12_101L),

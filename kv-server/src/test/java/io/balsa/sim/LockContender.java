@@ -140,7 +140,7 @@ final class LockContender {
                         if (outcome instanceof Outcome.Granted) {
                             heldUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
                         } else if (outcome instanceof Outcome.SteppingDown && number > 0) {
-                            writes = 0; // The first contender ignores the request, like an older client.
+                            writes = 0; // The first contender ignores the request.
                         }
                         later(this::use);
                     },

@@ -10,14 +10,14 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
-            1L, "bbd129a2e7680eb9",
-            2L, "17de36c6fa532ef5",
-            3L, "93f02ee5c45c4368",
-            5L, "67388b035338c4db",
-            8L, "2fe7956eb652560",
-            10L, "4989eeed4f57e13c",
-            893L, "ce1c8995be8d82ba",
-            1336L, "b646c49e38ed5f24"));
+            1L, "30fc545ded7b8762",
+            2L, "5d243822042aad6f",
+            3L, "969a01c1be9cc50f",
+            5L, "1c5cb8b8fd8de7bb",
+            8L, "5b74144f5946edc0",
+            10L, "72c02e85edff95c9",
+            893L, "f908ae89c9700143",
+            1336L, "2ed936cf3f64efec"));
 
     private PinnedHashes() {}
 

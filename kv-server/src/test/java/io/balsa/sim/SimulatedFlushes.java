@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One server's background flushes. Each completes at any later time, and a crash before then may lose it. Some servers
- * always block instead, as on a fast disk or in an older release, and some alternate.
+ * always block instead, as on a fast disk, and some alternate.
  */
 final class SimulatedFlushes {
     private static final List<Double> BACKGROUND_SHARES = List.of(0.0, 0.7, 1.0, 1.0);

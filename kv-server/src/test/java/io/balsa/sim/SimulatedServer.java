@@ -45,6 +45,10 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         final SimulatedSnapshots snapshots;
         final SimulatedWatches watches;
         final int number;
+
+        /** The members whose removal was requested here and has no result yet. It may still wait for the voters. */
+        final List<NodeId> requestedRemovals = new ArrayList<>();
+
         private List<Input> inbox = new ArrayList<>();
         final SpeedMeter speed = new SpeedMeter();
         private long nextTickMicros;
@@ -177,7 +181,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 raft,
                 machine,
                 new RaftLoop.Disk(disk, snapshots, new Compaction(simulation.faults.compaction), VoterRecorder.NONE),
-                new UpgradedTransport(this::send, simulation),
+                this::send,
                 watches::stateAdvanced,
                 new SimulatedObserver(simulation, this, journal),
                 new RaftLoop.Clocks(this::clockNanos, () -> simulation.wallClocks.millis(id)),

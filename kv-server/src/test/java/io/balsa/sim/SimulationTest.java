@@ -28,8 +28,7 @@ class SimulationTest {
                         "read",
                         "LEADER_CHANGED",
                         "lease expired",
-                        "lease denied under version 4",
-                        "lease denied under version 5",
+                        "lease denied",
                         "history Disable",
                         "history Compact",
                         "history Freeze",
@@ -137,6 +136,13 @@ class SimulationTest {
     void slowSnapshotMayTrailAnotherThatHasFinished() {
         Simulation.Result result = Simulation.run(9_207_174, FrozenRuns.features(13_000_000_000L));
         assertThat(result.counts()).containsKeys("snapshot installed", "write", "read");
+    }
+
+    @Test
+    @Tag("extended")
+    void voterThatHasConfirmedARemovalIsNotWipedBeforeItIsAppended() {
+        assertThat(Simulation.run(840, FrozenRuns.features(13_000_000_000L)).counts())
+                .containsKeys("write", "read");
     }
 
     /** Its tag gives it a JVM with the optimizing compiler. */

@@ -108,29 +108,6 @@ final class DuplicateProcessTest extends TransportFixture {
         }
     }
 
-    /** It would take a process ID in the response for a refusal. */
-    @Test
-    void peerOfAnOlderReleaseIsSentNoProcessIdAndIsIdentifiedByAddress() throws Exception {
-        Server first = start(N1);
-        Server original = start(N2);
-        await(() -> original.transport.isConnectedTo(N1));
-        HostAndPort elsewhere = freeAddress();
-        await(() -> {
-            try (RawPeer copy = RawPeer.dial(first.port)) {
-                copy.send(hello(elsewhere, ""));
-                assertThat(copy.readHello().rejection()).contains("as n2");
-            }
-            return !first.transport.duplicates().isEmpty();
-        });
-        stop(original);
-        await(() -> first.closed.contains(N2) && !first.transport.isConnectedTo(N2));
-        try (RawPeer downgraded = RawPeer.dial(first.port)) {
-            downgraded.send(hello(home(N2), ""));
-            Hello response = downgraded.readHello();
-            assertThat(response.rejection() + response.processId()).isEmpty();
-        }
-    }
-
     @Test
     void serverOnACopiedDataDirectoryWithNewPeerAddressesNeverDialsTheOriginalCluster() throws Exception {
         Server first = start(N1);
@@ -193,7 +170,7 @@ final class DuplicateProcessTest extends TransportFixture {
 
     private static Hello hello(HostAndPort address, String processId) {
         return new Hello(
-                N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, 1, "", processId, null);
+                N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, 10, "", processId, null);
     }
 
     private static void await(Callable<Boolean> condition) {

@@ -65,15 +65,17 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(second.transport.isConnectedTo(N1)).isFalse();
     }
 
+    /** This is how 0.9.0 dials. */
     @Test
-    void olderReleaseIsNotSentTheClusterUuid() throws Exception {
+    void diallerThatOmitsTheClusterUuidIsAskedForIt() throws Exception {
         Server first = new Server(N1, "home");
         first.clusterUuid = "one";
-        try (RawPeer older = RawPeer.dial(first.port)) {
-            older.send(helloToFirst(N2));
-            Hello response = older.readHello();
-            assertThat(response.rejection()).isEmpty();
-            assertThat(response.clusterUuid()).isNull();
+        String process = "p" + Hello.OFFERS_UUID;
+        try (RawPeer peer = RawPeer.dial(first.port)) {
+            peer.send(new Hello(N2, N1, "home", "d", "", "", "", 0, false, 10, "", process, null));
+            assertThat(Frame.isEmpty(peer.readFrame(), Frame.UUID_WANTED)).isTrue();
+            peer.send(new Hello(N2, N1, "home", "d", "", "", "", 0, false, 10, "", process, "two"));
+            assertThat(peer.readHello().rejection()).isNotEmpty();
         }
     }
 
@@ -86,7 +88,7 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(double_.awaitClose()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
-        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, "", "", null));
+        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 10, "", "", null));
         assertThat(lost.readHello().rejection()).startsWith("n2 expected n3 at this address but found n1");
         assertThat(lost.awaitClose()).isTrue();
 

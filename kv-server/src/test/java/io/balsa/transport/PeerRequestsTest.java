@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,11 +17,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class PeerRequestsTest extends TransportFixture {
     private static final int PATIENCE_MILLIS = 20_000;
-
-    @BeforeEach
-    void knowQuestions() {
-        commandVersion = Frame.FIRST_VERSION_WITH_REQUESTS;
-    }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -99,17 +93,5 @@ final class PeerRequestsTest extends TransportFixture {
         } catch (InterruptedException interrupted) {
             throw new AssertionError(interrupted);
         }
-    }
-
-    /** It would take the frame for damage, and close the connection. */
-    @Test
-    void requestToAPeerOnCommandVersion1FailsWithoutDisconnectingIt() throws Exception {
-        Server newer = new Server(N1, "home");
-        commandVersion = 1;
-        new Server(N2, "home");
-        newer.awaitConnected(N2);
-        assertThatThrownBy(() -> get(newer.transport.sendRequest(N2, bytes("?"), PATIENCE_MILLIS)))
-                .hasMessageContaining("the server runs an older version");
-        assertThat(newer.transport.isConnectedTo(N2)).isTrue();
     }
 }

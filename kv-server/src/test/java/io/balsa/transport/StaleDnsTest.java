@@ -107,7 +107,7 @@ final class StaleDnsTest extends TransportFixture {
     private PeerSource advertising(String host) {
         return new PeerSource(
                 LOOPBACK,
-                new Hello(N2, N1, "home", "data-n2", at(host).toString(), "", "", 0, false, 1, "", "p", null));
+                new Hello(N2, N1, "home", "data-n2", at(host).toString(), "", "", 0, false, 10, "", "p", null));
     }
 
     private static void assertReaches(Server from, Server to) {
@@ -185,7 +185,7 @@ final class StaleDnsTest extends TransportFixture {
                 try (RawPeer dialler = new RawPeer(unrelated.accept())) {
                     assertThat(dialler.readHello()).isEqualTo(Hello.identityQuery(N1));
                     dialler.send(new Hello(
-                            N2, N1, "home", "other-data", at(NAME).toString(), "", "", 0, false, 1, "", "", null));
+                            N2, N1, "home", "other-data", at(NAME).toString(), "", "", 0, false, 10, "", "", null));
                 }
             }
         }

@@ -15,7 +15,6 @@ import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.journal.Election;
 import io.balsa.journal.JournalQuery;
-import io.balsa.kv.CommandVersions;
 import io.balsa.lockhistory.LockHistory;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -136,8 +135,7 @@ public class HttpBenchmark {
                                 id -> null,
                                 () -> null,
                                 () -> null,
-                                () -> Vitals.INITIAL,
-                                id -> CommandVersions.NEWEST),
+                                () -> Vitals.INITIAL),
                         new LocalSettings(
                                 "",
                                 false,

@@ -1,7 +1,6 @@
 package io.balsa.admission.auth;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -86,10 +85,7 @@ public final class AuthenticatedNode extends DelegatingNode {
      * not find a first attempt that was made while authentication was still on.
      */
     private boolean needsCaller(ByteBuffer command) {
-        return !caller.equals(Credential.ANONYMOUS)
-                && CommandCodec.idempotencyKey(command) != null
-                && node.status().membership().commandVersion()
-                        >= Math.max(CommandVersions.CORRECTED_RULES, caller.version());
+        return !caller.equals(Credential.ANONYMOUS) && CommandCodec.idempotencyKey(command) != null;
     }
 
     private static boolean isDenied(WriteResult result) {

@@ -117,14 +117,9 @@ public final class BackupService implements Service {
         public void proceed(ResponseStream stream) {
             if (!started) {
                 started = true;
-                stream.write(new BackupHead(
-                                clusterId.get(),
-                                clusterUuid.get(),
-                                reading.index(),
-                                Instant.now(),
-                                reading.dataVersion(),
-                                isLastResort)
-                        .line());
+                stream.write(
+                        new BackupHead(clusterId.get(), clusterUuid.get(), reading.index(), Instant.now(), isLastResort)
+                                .line());
             }
             if (!readInFlight) {
                 readInFlight = true;

@@ -29,6 +29,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.kv.TokenDetails;
+import io.balsa.kv.codec.CommandCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -139,7 +140,6 @@ public final class AccessService implements Service {
             write(
                     exchange,
                     command,
-                    command.withoutDetails(),
                     result -> sendEnabled(
                             exchange, on, on && result == Outcome.AccessChanged.Result.REPLACED ? token : ""));
         });
@@ -172,11 +172,7 @@ public final class AccessService implements Service {
         // Set before the write: the token may be created even if the outcome is unknown.
         exchange.setAuditTarget(user + " token " + Tokens.id(credential));
         AccessCommand command = new AccessCommand.PutToken(credential, user, details);
-        // During a rolling upgrade, older members may not support token details, so fall back to a command without
-        // them. That loses the creation date, which is acceptable. There is no fallback if a label or expiry was
-        // requested.
-        boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;
-        write(exchange, command, isPlain ? command.withoutDetails() : command, result -> {
+        write(exchange, command, result -> {
             exchange.response().sendObject(201, json -> {
                 json.field("id", Tokens.id(credential));
                 json.field("token", token);
@@ -238,21 +234,13 @@ public final class AccessService implements Service {
 
     /** Authorizes and submits the command. Calls {@code done} on success, and otherwise sends the error. */
     private void write(Exchange exchange, AccessCommand command, Consumer<Outcome.AccessChanged.Result> done) {
-        write(exchange, command, command, done);
-    }
-
-    private void write(
-            Exchange exchange,
-            AccessCommand command,
-            AccessCommand fallback,
-            Consumer<Outcome.AccessChanged.Result> done) {
         if (exchange.head().idempotencyKey() != null) {
             throw new Refused(
                     Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
         authorizer.requireOperator(
                 exchange,
-                () -> submit(exchange, command, fallback, outcome -> {
+                () -> submit(exchange, command, outcome -> {
                     Outcome.AccessChanged.Result result = ((Outcome.AccessChanged) outcome).result();
                     Problem problem = Problems.of(result);
                     if (problem == null) {
@@ -345,13 +333,12 @@ public final class AccessService implements Service {
         });
     }
 
-    private void submit(Exchange exchange, Command command, Command fallback, Consumer<Outcome> respond) {
+    private void submit(Exchange exchange, Command command, Consumer<Outcome> respond) {
         exchange.delegate();
-        AccessWrites.write(
-                gateway.node(exchange),
-                command,
-                fallback,
-                CommonParameters.timeoutMillis(exchange.parameters()),
-                WriteResponder.of(responses, exchange, respond));
+        gateway.node(exchange)
+                .write(
+                        CommandCodec.encode(command),
+                        CommonParameters.timeoutMillis(exchange.parameters()),
+                        WriteResponder.of(responses, exchange, respond));
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * field      tag (1) | length (4) | content
  * </pre>
  *
- * No JSON text starts with {@code #}, so a server that predates this form rejects it without applying anything. The
- * counts make every truncated body invalid.
+ * No JSON text starts with {@code #}, so the two forms cannot be confused. The counts
+ * make every truncated body invalid.
  */
 final class BinaryBatchReader {
     static final String CONTENT_TYPE = "application/vnd.balsa.batch";

@@ -26,9 +26,6 @@ public final class DuplicatesJson {
         return json.between("", "").array();
     }
 
-    /**
-     * Parses a list of duplicates. Returns an empty list for an older server, which responds with its status instead.
-     */
     public static List<Duplicate> read(byte[] json) {
         return JsonObject.parse(json).objects("duplicates").stream()
                 .map(item -> new Duplicate(

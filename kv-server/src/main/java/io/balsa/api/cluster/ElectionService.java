@@ -4,9 +4,7 @@ import static io.balsa.api.support.CommonParameters.LIMIT;
 
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
-import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
-import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
 import io.balsa.http.Problem;
@@ -14,13 +12,11 @@ import io.balsa.http.Refused;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.journal.Election;
-import io.balsa.journal.ElectionCodec;
 import io.balsa.journal.ElectionSummary;
 import io.balsa.journal.JournalQuery;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,13 +100,6 @@ public final class ElectionService implements Service {
         List<Election> own = query.select(journals.localElections());
         NodeStatus status = responses.node.status();
         boolean local = exchange.parameters().flag(LOCAL);
-        exchange.response().dependsOnAccept();
-        // Servers of older versions request their peers' journals in this binary format.
-        if (local && Accept.prefersBytes(exchange.head().accept())) {
-            responses.raftHeaders(exchange, status.leader(), status.term());
-            exchange.response().send(200, Headers.OCTETS, ByteBuffer.wrap(ElectionCodec.encode(own)));
-            return;
-        }
         if (inFlight >= IN_FLIGHT_MAX) {
             throw new Refused(
                     Problem.busy("too many election history requests are in flight", IN_FLIGHT_MAX, inFlight));

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * load on the other servers does not grow with the number of clients. Confined to one event loop.
  */
 public final class HealthProbe {
-    /**
-     * The timeout for other servers' reports. Clients of earlier releases wait only one second for {@code /v1/cluster}.
-     */
+    /** The timeout for other servers' reports. It is short, so that a hung server does not delay {@code /v1/cluster}. */
     private static final long WAIT_MILLIS = 500;
 
     private final Node node;

@@ -4,7 +4,6 @@ import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.support.ClusterAuthorizer;
-import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.HistoryProblems;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
@@ -21,8 +20,6 @@ import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.node.Consistency;
-import io.balsa.node.ReadResult;
 import io.balsa.text.Durations;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -151,36 +148,7 @@ public final class HistoryService implements Service {
             throw new Refused(
                     Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
-        authorizer.requireOperator(exchange, () -> {
-            if (command instanceof HistoryCommand.Enable || command instanceof HistoryCommand.Advance) {
-                propose(exchange, command);
-            } else {
-                proposeIfEnabled(exchange, command);
-            }
-        });
-    }
-
-    /**
-     * Proposes the command only if history is on. With history off, the command would have no effect. Proposing it
-     * would still raise the cluster's required command version, which prevents a downgrade to an older release.
-     */
-    private void proposeIfEnabled(Exchange exchange, HistoryCommand command) {
-        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
-        exchange.delegate();
-        gateway.node(exchange)
-                .read(new Query.History(), Consistency.LINEARIZABLE, timeoutMillis, exchange.then(result -> {
-                    if (result instanceof ReadResult.Refused refused) {
-                        gateway.responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-                    } else if (result instanceof ReadResult.Served served
-                            && served.result() instanceof QueryResult.History history
-                            && !history.status().enabled()) {
-                        gateway.responses.raftHeaders(exchange, served.leader(), served.term());
-                        gateway.responses.revisionHeader(exchange, history.revision());
-                        respond(exchange, command, history.status(), history.revision());
-                    } else {
-                        propose(exchange, command);
-                    }
-                }));
+        authorizer.requireOperator(exchange, () -> propose(exchange, command));
     }
 
     private void propose(Exchange exchange, HistoryCommand command) {

@@ -47,11 +47,6 @@ final class LeaseResponder extends WriteResponder {
                 !isRenewal && outcome instanceof Outcome.Granted && RemainingTtl.isDelayed(exchange.startNanos());
         if (lease == 0 || (isFirstAttempt && !isLateGrant)) {
             respond.accept(outcome);
-        } else if (hasSince && exchange.parameters().has(LockRequest.QUEUE) && !exchange.wantsForwarding()) {
-            // If the lock queue entry has expired, report it as still waiting. Older Java clients would abandon
-            // acquire() on a 404 here. They get the 404 from their next poll instead, and then rejoin the queue.
-            Outcome expired = new Outcome.Waiting(outcome.revision(), lease, LeaseCommand.TTL_MILLIS_MIN);
-            renew(gateway, exchange, lease, () -> respond.accept(outcome), () -> respond.accept(expired));
         } else {
             renew(gateway, exchange, lease, () -> respond.accept(outcome));
         }
@@ -59,19 +54,15 @@ final class LeaseResponder extends WriteResponder {
 
     /** Renews the lease and runs {@code respond}, or sends the error. */
     static void renew(NodeGateway gateway, Exchange exchange, long lease, Runnable respond) {
-        renew(gateway, exchange, lease, respond, () -> exchange.response().send(Problems.leaseNotFound(lease)));
-    }
-
-    private static void renew(NodeGateway gateway, Exchange exchange, long lease, Runnable respond, Runnable expired) {
         gateway.node(exchange)
                 .write(
                         CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)),
                         CommonParameters.timeoutMillis(exchange.parameters()),
-                        exchange.then(result -> renewed(gateway.responses, exchange, result, respond, expired)));
+                        exchange.then(result -> renewed(gateway.responses, exchange, result, lease, respond)));
     }
 
     private static void renewed(
-            Responses responses, Exchange exchange, WriteResult result, Runnable respond, Runnable expired) {
+            Responses responses, Exchange exchange, WriteResult result, long lease, Runnable respond) {
         boolean retryable = exchange.head().idempotencyKey() != null;
         if (result instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Granted) {
@@ -80,7 +71,7 @@ final class LeaseResponder extends WriteResponder {
                 responses.denied(exchange, denied.authenticated());
             } else {
                 responses.revisionHeader(exchange, applied.outcome().revision());
-                expired.run();
+                exchange.response().send(Problems.leaseNotFound(lease));
             }
         } else if (result instanceof WriteResult.Unknown unknown) {
             responses.raftHeaders(exchange, unknown.leader(), unknown.term());

@@ -2,22 +2,14 @@ package io.balsa.api.lease;
 
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;
-import io.balsa.api.support.Problems;
-import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
-import io.balsa.http.Problem;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
-import io.balsa.kv.CommandVersions;
-import io.balsa.kv.Credential;
 import io.balsa.kv.Holder;
-import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.kv.Role;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.util.concurrent.TimeUnit;
@@ -48,55 +40,8 @@ public final class StepDownService implements Service {
         var request = new LeaseCommand.StepDown(LockHistoryService.name(exchange), LockService.fence(exchange));
         long waitMillis = exchange.parameters().millis(LockRequest.WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
         exchange.admit();
-        Runnable write = () -> gateway.write(
+        gateway.write(
                 exchange, request, accepted -> new Wait(exchange, request, accepted.revision(), waitMillis).start());
-        if (isVersionActive()) {
-            write.run();
-            return;
-        }
-        exchange.delegate();
-        exchange.pausePipeline();
-        gateway.readFirst(
-                exchange,
-                new Query.Lock(request.name(), 1),
-                Consistency.LINEARIZABLE,
-                lock -> checkFirst(exchange, request, lock, write));
-    }
-
-    private boolean isVersionActive() {
-        return gateway.responses.node.status().membership().commandVersion() >= CommandVersions.STEP_DOWN;
-    }
-
-    /** Proposing the cluster's first request rules out a downgrade, so one that is bound to fail is refused here. */
-    private void checkFirst(
-            Exchange exchange, LeaseCommand.StepDown request, ReadResult.Served served, Runnable write) {
-        Responses responses = gateway.responses;
-        Credential caller = responses.callers.credential(exchange);
-        Problem objection = objection(request, (QueryResult.Lock) served.result());
-        if (!responses.node.access().isPermitted(caller, Role.Permission.LOCK, KeyRange.of(request.name()))) {
-            responses.denied(exchange, true);
-        } else if (isVersionActive()) {
-            write.run();
-        } else if (objection == null) {
-            // This query needs the same permissions on the holder's lease as the request.
-            gateway.readFirst(
-                    exchange,
-                    new Query.QueueEntry(request.fence()),
-                    Consistency.LINEARIZABLE,
-                    permitted -> write.run());
-        } else {
-            responses.raftHeaders(exchange, served.leader(), served.term());
-            responses.revisionHeader(exchange, served.result().revision());
-            exchange.response().send(objection);
-        }
-    }
-
-    private static @Nullable Problem objection(LeaseCommand.StepDown request, QueryResult.Lock lock) {
-        Holder holder = lock.holder();
-        if (holder == null || holder.fence() != request.fence()) {
-            return Problems.of(new Outcome.FenceLost(lock.revision(), holder == null ? 0 : holder.fence()));
-        }
-        return holder.queue().isEmpty() ? Problems.of(new Outcome.NoWaiter(lock.revision(), holder.fence())) : null;
     }
 
     /** Polls this server's own state, which needs no leader. It never fails, because the request was applied. */

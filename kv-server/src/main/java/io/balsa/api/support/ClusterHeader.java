@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterHeader implements Service {
     private static final CharSequence NAME = Headers.of("Raft-Cluster");
 
-    /** Distinguishes a server that serves no cluster from an older release, which omits the header. */
+    /** Distinguishes a server that serves no cluster from a proxy that drops the header. */
     private static final CharSequence NONE = Headers.of("none");
 
     private final ClusterView cluster;

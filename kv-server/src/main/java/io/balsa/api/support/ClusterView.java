@@ -2,11 +2,9 @@ package io.balsa.api.support;
 
 import io.balsa.health.Vitals;
 import io.balsa.node.Node;
-import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param httpUrl returns a server's URL, such as {@code http://10.0.0.1:7070}, or null if it is unknown
  * @param removedBy returns the server that reported this server's removal from the cluster, or null
  * @param claimedBy returns the server of another cluster whose claim keeps this one from serving, or null
- * @param commandVersion returns the newest command version that a server supports, or 0 if it is unknown
  */
 public record ClusterView(
         Supplier<String> currentId,
@@ -25,15 +22,7 @@ public record ClusterView(
         Function<NodeId, @Nullable String> httpUrl,
         Supplier<@Nullable NodeId> removedBy,
         Supplier<@Nullable String> claimedBy,
-        Supplier<Vitals> vitals,
-        ToIntFunction<NodeId> commandVersion) {
-
-    /** Returns whether all members support a command version. */
-    boolean supports(int version) {
-        Membership membership = node.status().membership();
-        return membership.commandVersion() >= version
-                || membership.members().stream().allMatch(member -> commandVersion.applyAsInt(member.id()) >= version);
-    }
+        Supplier<Vitals> vitals) {
 
     /** Returns the cluster id. Do not cache it: a joining server learns it after its start. */
     public String id() {

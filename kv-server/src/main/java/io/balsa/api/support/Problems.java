@@ -218,9 +218,7 @@ public final class Problems {
             case NOT_KNOWN_TO_ALL ->
                 Problem.of(
                         NOT_KNOWN_TO_ALL,
-                        "a server in the cluster runs an older version that does not "
-                                + "support this operation, or keys above 480 bytes; upgrade all servers first, "
-                                + "and start any that has been down since before the upgrade");
+                        "a server in the cluster does not support this operation; upgrade all servers first");
             case STOPPING -> withLeader(Problem.stopping(), leader);
         };
     }

@@ -4,7 +4,6 @@ import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
-import io.balsa.kv.CommandVersions;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -95,15 +94,13 @@ public final class Responses {
     }
 
     /**
-     * Offers write sessions with {@code Kv-Write-Since}, if all members support them.
+     * Offers write sessions with {@code Kv-Write-Since}.
      *
      * @param writtenIndex the log index of the request's last write, which the status may not show yet, or 0
      */
     public void writeSinceHeader(Exchange exchange, long writtenIndex) {
-        if (cluster.supports(CommandVersions.WRITE_SESSIONS)) {
-            long index = Math.max(writtenIndex, node.status().log().commitIndex());
-            exchange.response().header(KV_WRITE_SINCE, Long.toString(index));
-        }
+        long index = Math.max(writtenIndex, node.status().log().commitIndex());
+        exchange.response().header(KV_WRITE_SINCE, Long.toString(index));
     }
 
     /** Sets {@code Raft-Consistency} to the level at which the read was served. */

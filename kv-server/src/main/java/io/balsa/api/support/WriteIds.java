@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses write IDs, and attaches them to commands. */
 public final class WriteIds {
-    /** A parameter, because an older server would ignore a header and apply each retry. */
+    /** A parameter, because a proxy may drop a header, and the server would then apply each retry. */
     public static final Parameter WRITE_ID = new Parameter("writeId");
 
     public static final String FORMAT = "must be " + 2 * WriteId.BYTES + " hexadecimal digits";

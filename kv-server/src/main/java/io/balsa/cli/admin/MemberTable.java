@@ -28,7 +28,8 @@ record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
                         member.text("role"),
                         member.textOrNull("raftAddress"),
                         member.textOrNull("httpUrl"),
-                        lags.getOrDefault(member.text("id"), -1L)))
+                        lags.getOrDefault(member.text("id"), -1L),
+                        "unknown"))
                 .toList();
         return new MemberTable(
                 new ClusterStatus(
@@ -37,7 +38,11 @@ record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
                         cluster.textOrNull("leaderUrl"),
                         cluster.number("membershipRevision", 0),
                         cluster.number("failureTolerance", 0),
-                        members),
+                        members,
+                        "unknown",
+                        "",
+                        -1,
+                        List.of()),
                 survey.health());
     }
 

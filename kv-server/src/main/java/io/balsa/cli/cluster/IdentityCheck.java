@@ -81,7 +81,7 @@ final class IdentityCheck {
     /**
      * Counts the distinct clusters by their members' data directory IDs, which are random, unlike the default cluster
      * ID. Two member lists of one cluster have a directory ID in common, even if one is a few changes behind.
-     * After more changes, they still share the UUID, which older releases do not report.
+     * After more changes, they still share the UUID.
      */
     private static int countMemberships(List<Server> servers) {
         List<Set<String>> clusters = new ArrayList<>();

@@ -51,10 +51,7 @@ public final class LockHistoryQuery {
                                         .thenComparing(COMPLETENESS)
                                 : COMPLETENESS)
                 .orElseThrow(() -> new IllegalStateException("no server returned the lock's history: "
-                        + responses.stream()
-                                .map(LockHistoryQuery::explain)
-                                .distinct()
-                                .collect(Collectors.joining("; "))));
+                        + responses.stream().map(Response::failure).distinct().collect(Collectors.joining("; "))));
     }
 
     private static List<Response> queryAll(ClientOptions options, String target)
@@ -93,11 +90,5 @@ public final class LockHistoryQuery {
         return history.objects("holders").stream()
                 .mapToInt(hold -> (hold.has("start") ? 1 : 0) + (hold.has("end") ? 1 : 0))
                 .sum();
-    }
-
-    private static String explain(Response response) {
-        return response.failure().startsWith("404 not_found")
-                ? "servers need Balsa 0.6.0 or later"
-                : response.failure();
     }
 }

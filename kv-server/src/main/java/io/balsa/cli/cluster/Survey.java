@@ -4,13 +4,10 @@ import io.balsa.health.ClusterHealth;
 import io.balsa.health.ClusterHealth.Verdict;
 import io.balsa.health.DirectResponses;
 import io.balsa.health.Finding;
-import io.balsa.health.HealthCheck;
-import io.balsa.health.Observations;
 import io.balsa.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -187,8 +184,7 @@ public final class Survey {
                                     ? "Start the servers, or specify their URLs with --endpoints."
                                     : "Check --endpoints, --timeout and the TLS options.")));
         }
-        ClusterHealth own =
-                cluster().has("health") ? ClusterHealth.read(cluster()) : HealthCheck.of(observations(source), now);
+        ClusterHealth own = ClusterHealth.read(cluster());
         for (Server server : responding()) {
             own = DirectResponses.correct(own, server.status().body());
         }
@@ -277,35 +273,5 @@ public final class Survey {
                                 ? ""
                                 : ", after restarting it with an empty data directory and --join")
                         + ": " + add);
-    }
-
-    /** Builds the input for computing the health locally, because servers of earlier releases do not report it. */
-    private Observations observations(Server observer) {
-        List<Observations.Member> members = new ArrayList<>();
-        Map<String, Observations.Report> reports = new HashMap<>();
-        Map<String, String> failures = new HashMap<>();
-        for (JsonObject member : members()) {
-            String id = member.text("id");
-            members.add(new Observations.Member(
-                    id,
-                    member.text("role").equals("voter"),
-                    member.isTrue("autoPromote"),
-                    member.text("dataDirectoryId"),
-                    member.text("raftAddress")));
-            Server server = serverOf(member);
-            if (server.cluster().isOk()) {
-                reports.put(
-                        id,
-                        new Observations.Report(
-                                server.status().body(),
-                                server.members().stream()
-                                        .filter(other -> other.has("lag")
-                                                && !other.text("id").equals(id))
-                                        .toList()));
-            } else if (servers.contains(server)) {
-                failures.put(id, server.cluster().failure());
-            }
-        }
-        return new Observations(observer.id(), members, reports, failures);
     }
 }

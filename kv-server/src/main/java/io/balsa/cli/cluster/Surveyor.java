@@ -7,6 +7,8 @@ import io.balsa.health.ClusterHealth;
 import io.balsa.json.JsonObject;
 import io.balsa.platform.Daemons;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,11 +143,12 @@ public final class Surveyor implements AutoCloseable {
 
     /** Queries a user's tokens with a stale read. */
     public Response tokens(Server server, String user) {
-        // A proxy would resolve the names "." and ".." in a path, but older servers accept no name in the query.
-        String start = user.matches("\\.\\.?")
-                ? "/v1/tokens?name=" + user + "&"
-                : "/v1/users/" + user.replace(" ", "%20") + "/tokens?";
-        return query.get(server.url(), start + "consistency=stale", "items");
+        // A proxy would resolve the names "." and ".." in a path.
+        return query.get(
+                server.url(),
+                "/v1/tokens?name="
+                        + URLEncoder.encode(user, StandardCharsets.UTF_8).replace("+", "%20") + "&consistency=stale",
+                "items");
     }
 
     private long deadline() {

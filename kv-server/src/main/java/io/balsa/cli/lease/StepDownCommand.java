@@ -3,14 +3,11 @@ package io.balsa.cli.lease;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
-import io.balsa.client.Attempt;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Holder;
-import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +22,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Ask the leader of an application's election to give way, and print its successor.",
-            "The successor starts only after the leader has released the lock, or its lease has expired. The first step-down in a cluster rules out a downgrade to 0.6.0."
+            "The successor starts only after the leader has released the lock, or its lease has expired."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -74,28 +71,9 @@ public final class StepDownCommand extends ClientCommand {
                     lock.requestStepDown(asked, wait == null ? holder.ttl().plus(WAIT_MARGIN) : wait)
                             .orElse(null));
         } catch (UnknownOutcomeException unknown) {
-            if (unknown.code().equals("not_found") && isFromOlderServer(client, unknown)) {
-                throw new NotAppliedException(
-                        "not_known_to_all",
-                        "step down " + name + ": not applied: all servers need Balsa 0.7.0 or later");
-            }
             report("to retry without affecting a successor, add --fence " + asked);
             throw unknown;
         }
-    }
-
-    /** An error page can say {@code not_found} too, but no cluster with an older server applies the request. */
-    private static boolean isFromOlderServer(BalsaClient client, UnknownOutcomeException failure) {
-        for (Attempt attempt : failure.attempts()) {
-            try {
-                if (client.status(attempt.endpoint()).version().matches("0\\.[0-6]\\..*")) {
-                    return true;
-                }
-            } catch (BalsaException unavailable) {
-                // Another server may respond.
-            }
-        }
-        return false;
     }
 
     private int printSuccessor(long asked, @Nullable Holder successor) throws IOException {

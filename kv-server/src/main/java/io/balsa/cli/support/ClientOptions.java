@@ -86,16 +86,6 @@ public final class ClientOptions {
     private Consistency consistency = Consistency.LINEARIZABLE;
 
     @Option(
-            names = "--write-sessions",
-            arity = "1",
-            paramLabel = "true|false",
-            defaultValue = "${env:BALSA_WRITE_SESSIONS:-true}",
-            converter = TrueIfEmpty.class,
-            description = "Whether writes are exactly-once, which rules out a downgrade of the servers to 0.5.0."
-                    + " Can also be set with BALSA_WRITE_SESSIONS. Default: true")
-    private boolean writeSessions = true;
-
-    @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
@@ -122,7 +112,6 @@ public final class ClientOptions {
                 .endpoints(endpoints)
                 .deadline(timeout)
                 .consistency(consistency)
-                .writeSessions(writeSessions)
                 .followReplacement(false);
         Path trusted = file(authorities);
         if (trusted != null) {
@@ -217,7 +206,6 @@ public final class ClientOptions {
         variables.put("BALSA_CERT", absolute(certificate));
         variables.put("BALSA_KEY", absolute(key));
         variables.put("BALSA_TOKEN_FILE", absolute(tokenFile));
-        variables.put("BALSA_WRITE_SESSIONS", String.valueOf(writeSessions));
         return variables;
     }
 
@@ -232,18 +220,6 @@ public final class ClientOptions {
 
     public boolean json() {
         return output == Output.JSON;
-    }
-
-    /** Parses a boolean whose empty environment variable counts as unset. */
-    public static final class TrueIfEmpty implements ITypeConverter<Boolean> {
-        @Override
-        public Boolean convert(String text) {
-            return switch (text) {
-                case "", "true" -> true;
-                case "false" -> false;
-                default -> throw new TypeConversionException("expected true or false, not '" + text + "'");
-            };
-        }
     }
 
     /** Parses a duration from 1 ms to 1 hour. */

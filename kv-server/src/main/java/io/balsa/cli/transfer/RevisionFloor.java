@@ -6,7 +6,6 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.HistoryStatus;
 import io.balsa.kv.HistoryCommand;
-import java.util.Set;
 
 /** Puts Balsa's revisions above etcd's, so that fencing tokens rise and watches from etcd's revisions are canceled. */
 record RevisionFloor(long etcdRevision) {
@@ -14,9 +13,6 @@ record RevisionFloor(long etcdRevision) {
     static final long GAP = 1_000_000_000;
 
     static final long ETCD_REVISION_MAX = HistoryCommand.Advance.REVISION_MAX - GAP;
-
-    /** The error codes for a missing permission, and for servers of an older release. */
-    private static final Set<String> UNAVAILABLE = Set.of("forbidden", "not_found", "not_known_to_all");
 
     long revision() {
         return etcdRevision + GAP;
@@ -30,14 +26,14 @@ record RevisionFloor(long etcdRevision) {
     }
 
     /**
-     * Like {@link #apply}, but keeps the history of a cluster that is in use, and tolerates one whose revision cannot be
-     * raised. Scripts for release 0.2.0 import dumps into both.
+     * Like {@link #apply}, but keeps the history of a cluster that is in use, and tolerates a user who may not
+     * raise the revision.
      *
      * @return a description of the result
      */
     String applyForDump(BalsaClient client, boolean dryRun) {
         if (dryRun) {
-            return describeRevisions(true) + ", if your permissions and the servers' release allow it";
+            return describeRevisions(true) + ", if your permissions allow it";
         }
         try {
             HistoryStatus history = client.history().status(CallOption.consistency(Consistency.LINEARIZABLE));
@@ -51,12 +47,11 @@ record RevisionFloor(long etcdRevision) {
             apply(client);
             return describe(false);
         } catch (BalsaException rejected) {
-            if (!UNAVAILABLE.contains(rejected.code())) {
+            if (!rejected.code().equals("forbidden")) {
                 throw rejected;
             }
-            return "warning: cannot raise the revision above etcd's (" + rejected.code()
-                    + "), which needs the permission"
-                    + " 'operate' and servers of 0.3.0 or later; restart every program that holds a revision from etcd";
+            return "warning: cannot raise the revision above etcd's (forbidden), which needs the permission 'operate';"
+                    + " restart every program that holds a revision from etcd";
         }
     }
 

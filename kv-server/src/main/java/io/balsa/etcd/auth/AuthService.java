@@ -66,7 +66,6 @@ public final class AuthService implements Service {
         call.auditTarget(() -> "on");
         calls.asOperator(call, () -> {
             if (node.access().isAuthEnabled()) {
-                // Without a command, this also works while members run an older release.
                 calls.replyUnchanged(call);
                 return;
             }

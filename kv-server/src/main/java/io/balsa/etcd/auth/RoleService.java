@@ -96,11 +96,8 @@ public final class RoleService implements Service {
             int old = role == null ? 0 : role.permissionsOn(grant.keys());
             if ((old & (READ | WRITE)) == bits) {
                 calls.replyUnchanged(call);
-            } else if ((old & Role.Permission.LOCK.bit) != 0) {
-                calls.write(call, new AccessEdit.SetGrantKeepingLock(name, grant), Map.of());
             } else {
-                // Members of release 0.2.0 know only this command.
-                calls.write(call, new AccessEdit.SetGrant(name, grant, true), Map.of());
+                calls.write(call, new AccessEdit.SetGrantKeepingLock(name, grant), Map.of());
             }
         });
     }

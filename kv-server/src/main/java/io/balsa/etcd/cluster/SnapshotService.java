@@ -118,9 +118,7 @@ public final class SnapshotService implements Service {
                 long index = backup.index();
                 call.auditTarget(() -> "all data at index " + index);
                 call.onWritable(this::readIfWritable);
-                send(append(new BackupHead(
-                                clusterId.get(), clusterUuid.get(), index, Instant.now(), backup.dataVersion(), false)
-                        .line()));
+                send(append(new BackupHead(clusterId.get(), clusterUuid.get(), index, Instant.now(), false).line()));
                 readIfWritable();
             }
         }

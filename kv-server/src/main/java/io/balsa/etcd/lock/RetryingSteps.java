@@ -44,9 +44,6 @@ final class RetryingSteps implements Steps {
          */
         void rejected(Outcome outcome);
 
-        /** Like {@link #rejected}, for a key that is too long for a server of an older release. */
-        void unsupported();
-
         /**
          * Called when the user has lost the permission to watch. The implementation must close this
          * {@code RetryingSteps}.
@@ -91,9 +88,7 @@ final class RetryingSteps implements Steps {
             if (closed) {
                 return;
             }
-            if (EtcdNode.needsUpgrade(txn, result)) {
-                owner.unsupported();
-            } else if (!(result instanceof WriteResult.Applied applied)) {
+            if (!(result instanceof WriteResult.Applied applied)) {
                 retry(() -> commit(txn, next));
             } else if (applied.outcome() instanceof Outcome.Transacted outcome) {
                 retryMillis = RETRY_MILLIS_MIN;

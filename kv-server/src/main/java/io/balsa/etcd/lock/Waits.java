@@ -1,7 +1,6 @@
 package io.balsa.etcd.lock;
 
 import io.balsa.etcd.rpc.Call;
-import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
 import io.balsa.kv.Credential;
@@ -102,11 +101,6 @@ final class Waits {
         }
 
         @Override
-        public void unsupported() {
-            call.fail(Errors.NEEDS_UPGRADE);
-        }
-
-        @Override
         public void watchDenied() {
             call.fail(EtcdNode.denial(call, node.access().userOf(caller()) != null));
         }
@@ -141,11 +135,6 @@ final class Waits {
 
         @Override
         public void rejected(Outcome outcome) {
-            steps.close();
-        }
-
-        @Override
-        public void unsupported() {
             steps.close();
         }
 

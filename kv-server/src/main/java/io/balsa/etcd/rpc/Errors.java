@@ -56,8 +56,6 @@ public final class Errors {
 
     public static final RpcError STOPPED = of(UNAVAILABLE, "server stopped");
     public static final RpcError NOT_CAPABLE = of(UNAVAILABLE, "not capable");
-    public static final RpcError NEEDS_UPGRADE = UNAVAILABLE.error(
-            "balsa: a server in the cluster runs an older version that does not support this request, for example a key above 480 bytes; upgrade all servers first");
 
     private Errors() {}
 

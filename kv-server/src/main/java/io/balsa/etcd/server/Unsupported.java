@@ -28,7 +28,8 @@ final class Unsupported {
                     "Cluster/MemberPromote",
                     "cluster/member/promote",
                     "'balsa member add' promotes a new member when it has caught up"),
-            new Advice("Maintenance/Downgrade", "maintenance/downgrade", "see docs/COMPATIBILITY.md for downgrades"));
+            new Advice(
+                    "Maintenance/Downgrade", "maintenance/downgrade", "see docs/operating/upgrade.md for downgrades"));
 
     private Unsupported() {}
 

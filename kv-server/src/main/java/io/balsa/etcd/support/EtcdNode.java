@@ -7,7 +7,6 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.kv.Access;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -90,13 +89,9 @@ public final class EtcdNode {
 
     /**
      * Runs {@code next} once history is on and the revision is at least 1, which is normally at once. Fails the call if
-     * the store cannot be put into that state, for example because a member runs an older release.
+     * the store cannot be put into that state.
      */
     public void whenReady(Call<?> call, Runnable next) {
-        whenReady(call, next, true);
-    }
-
-    private void whenReady(Call<?> call, Runnable next, boolean mayRetry) {
         if (setup.isReady()) {
             next.run();
             return;
@@ -105,10 +100,6 @@ public final class EtcdNode {
             if (result instanceof WriteResult.Applied applied) {
                 written(applied);
                 next.run();
-            } else if (mayRetry && result instanceof WriteResult.NotApplied early && early.reason() == Refusal.BUSY) {
-                // A new leader cannot raise the command version before its first commit. Wait for that with a
-                // linearizable read, then retry.
-                barrier(call, committed -> whenReady(call, next, false));
             } else {
                 call.fail(
                         result instanceof WriteResult.NotApplied refused ? error(refused.reason()) : Errors.NO_LEADER);
@@ -139,7 +130,7 @@ public final class EtcdNode {
                 .write(CommandCodec.encode(command), call.timeoutMillis(), call.then(EtcdNode::heapBytes, result -> {
                     if (result instanceof WriteResult.NotApplied refused) {
 
-                        call.fail(needsUpgrade(command, result) ? Errors.NEEDS_UPGRADE : error(refused.reason()));
+                        call.fail(error(refused.reason()));
                     } else if (!(result instanceof WriteResult.Applied applied)) {
                         call.fail(Errors.TIMEOUT);
                     } else if (applied.outcome() instanceof Outcome.Denied denied) {
@@ -221,9 +212,6 @@ public final class EtcdNode {
             if (result instanceof WriteResult.Applied applied) {
                 written(applied);
                 read.run();
-            } else if (result instanceof WriteResult.NotApplied refused
-                    && refused.reason() == Refusal.NOT_KNOWN_TO_ALL) {
-                call.fail(Errors.NOT_CAPABLE);
             } else {
                 retry.run();
             }
@@ -265,13 +253,6 @@ public final class EtcdNode {
             case NOTHING -> Errors.NO_CREDENTIALS;
             case CERTIFICATE, SERVER -> Errors.PERMISSION_DENIED;
         };
-    }
-
-    /** Returns whether a write was refused because a member supports the etcd API, but not this newer command. */
-    public static boolean needsUpgrade(Command command, WriteResult result) {
-        return result instanceof WriteResult.NotApplied refused
-                && refused.reason() == Refusal.NOT_KNOWN_TO_ALL
-                && command.version() >= CommandVersions.LONG_KEYS;
     }
 
     /** Returns the error for a request that the node did not apply. */

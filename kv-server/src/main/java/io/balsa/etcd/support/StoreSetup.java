@@ -55,8 +55,7 @@ public final class StoreSetup {
 
     /**
      * Ensures that an etcd client can start a watch at the current revision. If history does not contain that
-     * revision's changes, proposes a command that advances to a new, empty revision. The command is rejected while a
-     * member runs an older release.
+     * revision's changes, proposes a command that advances to a new, empty revision.
      */
     private void keepCurrentRevisionWatchable() {
         NodeStatus status = node.status();
@@ -65,14 +64,11 @@ public final class StoreSetup {
                 && !history.hasChangesOf(status.state().revision())
                 && status.leader() != null
                 && proposing.compareAndSet(false, true)) {
-            node.write(
-                    CommandCodec.encode(new HistoryCommand.AdvanceForEtcd()),
-                    TIMEOUT_MILLIS,
-                    result -> proposing.set(false));
+            prepare(TIMEOUT_MILLIS, result -> proposing.set(false));
         }
     }
 
     void prepare(long timeoutMillis, Consumer<WriteResult> reply) {
-        node.write(CommandCodec.encode(new HistoryCommand.EnableForEtcd()), timeoutMillis, reply);
+        node.write(CommandCodec.encode(new HistoryCommand.AdvanceForEtcd()), timeoutMillis, reply);
     }
 }

@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * same hash on every retry. Input is untrusted: decoding returns a command or throws {@link MalformedCommandException},
  * and checks each length before allocating.
  *
- * <p>An older server would reject a command that a newer one applies, and the two would diverge. Each command therefore
+ * <p>A server would reject a command that it does not know, and diverge from the others. Each command therefore
  * carries the oldest version that supports it, and enters the log only after all servers support that version.
  */
 public final class CommandCodec {

@@ -210,7 +210,6 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return isNew ? Result.CREATED : Result.REPLACED;
     }
 
-    /** Makes older releases refuse the state and its backups, which they would misread. */
     private void markIfVersion7(int commandVersion) {
         if (commandVersion >= CommandVersions.ACCESS_EDITS) {
             rules.markVersion7Data();

@@ -101,7 +101,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     void countOverhead() {
         if (!overhead.isCounted()) {
             overhead.begin(revision.last());
-            // A restore by an older release must remove the overhead's record, and does so only if there are settings.
+            // A restore removes the overhead's record only if there are settings.
             hasBeenEnabled = true;
             writeSettings();
         }

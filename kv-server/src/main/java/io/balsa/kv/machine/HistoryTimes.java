@@ -64,10 +64,6 @@ final class HistoryTimes {
         return first.time() != UNKNOWN;
     }
 
-    boolean isInterrupted() {
-        return first.equals(INTERRUPTED);
-    }
-
     long marks() {
         return count;
     }

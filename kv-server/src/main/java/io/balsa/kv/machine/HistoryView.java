@@ -26,11 +26,6 @@ public final class HistoryView {
         return history.isEnabled() && !history.times.hasBegun();
     }
 
-    /** Returns whether this state was restored from one that recorded times, and has not had a stamp since. */
-    public boolean hasInterruptedTimes() {
-        return history.times.isInterrupted();
-    }
-
     /**
      * Returns how often the leader must propose {@link HistoryCommand.Trim}; {@link Long#MAX_VALUE} while history is
      * empty.

@@ -75,7 +75,7 @@ final class IdempotencyTable {
         }
         Outcome outcome = idempotent.command().accept(application);
         if (outcome instanceof Outcome.SteppingDown || outcome instanceof Outcome.NoWaiter) {
-            return outcome; // An older release that restores a backup could not decode these.
+            return outcome; // Command version 10 does not store these.
         }
         store(Tables.idempotencyId(scope(user), idempotent.id()), hash(CommandCodec.withoutCaller(bytes)), outcome);
         return outcome;

@@ -258,14 +258,6 @@ public final class KvStateMachine {
         return new Outcome.MembershipRecorded(revision.last());
     }
 
-    /**
-     * Returns whether the bug fixes of command version {@link CommandVersions#CORRECTED_RULES} could
-     * change this command's result.
-     */
-    public boolean needsCorrectedRules(ByteBuffer command) {
-        return VersionRules.mayAffect(command, leaseTable);
-    }
-
     /** Returns the last applied membership, or null if there is none. */
     public @Nullable RecordedMembership membership() {
         byte[] record = state.get(Tables.MEMBERSHIP);
@@ -366,16 +358,6 @@ public final class KvStateMachine {
 
     public HistoryView history() {
         return historyView;
-    }
-
-    /**
-     * Returns the command version that servers need to continue from this state. It can exceed the
-     * {@link Tables#dataVersion}, which a release needs to restore it.
-     */
-    public int dataVersion() {
-        return history.overhead.isCounted()
-                ? CommandVersions.HISTORY_OVERHEAD
-                : Tables.dataVersion(key -> state.get(key) != null);
     }
 
     public LeaseStatistics leases() {

@@ -1,12 +1,10 @@
 package io.balsa.kv.machine;
 
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.Role;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -14,7 +12,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +100,7 @@ public final class Tables {
 
     /**
      * The state key under which the freeze command stores its cap on the size of history. The key lies inside a history
-     * table, so that even an older release removes it when a restore clears the history.
+     * table, so that a restore removes it with the history.
      */
     static final byte[] HISTORY_FREEZE = {HISTORY_SLOTS, (byte) 0xff};
 
@@ -385,23 +382,6 @@ public final class Tables {
     /** Returns whether a record with this key holds recorded history. Only the first byte is examined. */
     public static boolean isHistory(byte[] key) {
         return key[0] >= HISTORY_BLOCKS && key[0] <= TOMBSTONES;
-    }
-
-    /**
-     * Returns the oldest command version whose releases can maintain a state, but at least 5.
-     *
-     * @param exists tests whether the state has a record with a given key
-     */
-    public static int dataVersion(Predicate<byte[]> exists) {
-        // Older releases would deny the commands that a server proposes as this user.
-        if (exists.test(ACCESS_ON)
-                && !exists.test(accessRecord(USER, Role.OPERATOR.getBytes(StandardCharsets.US_ASCII)))) {
-            return CommandVersions.ACCESS_SEPARATION;
-        }
-        if (exists.test(VERSION_7_DATA)) {
-            return CommandVersions.LONG_KEYS;
-        }
-        return exists.test(HISTORY_SETTINGS) ? CommandVersions.HISTORY : CommandVersions.CORRECTED_RULES;
     }
 
     static byte[] numbers(long... numbers) {

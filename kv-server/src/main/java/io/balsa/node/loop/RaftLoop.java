@@ -144,7 +144,7 @@ public final class RaftLoop {
         HistoryStamper stamper = new HistoryStamper(raft, stateMachine, clocks.wallMillis());
         this.leaseClock = new LeaseClock(raft, stateMachine, stamper, nanoClock.getAsLong());
         this.trimmer = new HistoryTrimmer(raft, stateMachine);
-        this.versions = new VersionActivation(raft, transport, stamper, stateMachine);
+        this.versions = new VersionActivation(raft, transport);
         this.proposals = new Proposals(raft, versions, leaseClock, stamper, stateMachine);
         this.writes = new PendingWrites(observer);
         this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);

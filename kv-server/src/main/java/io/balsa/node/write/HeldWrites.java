@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Holds writes that arrive while no leader is known or a leadership transfer is in progress. They wait for up to one
+ * Holds writes that arrive while no leader can accept them; see {@link #isAwaitingLeader}. They wait for up to one
  * election timeout, so that their clients learn of the new leader immediately instead of polling. Held writes are not
  * in the log. Used only by the Raft thread.
  */
@@ -41,9 +41,13 @@ final class HeldWrites {
         return held.size();
     }
 
-    /** Returns whether a proposal failed only because no leader is known or a leadership transfer is in progress. */
+    /**
+     * Returns whether a proposal failed only because no leader is known, a leadership transfer is in progress, or the
+     * leader cannot switch the command version yet.
+     */
     static boolean isAwaitingLeader(Proposal proposal) {
         return proposal instanceof Proposal.Transferring
+                || proposal instanceof Proposal.Rejected
                 || (proposal instanceof Proposal.NotLeader notLeader && notLeader.leader() == null);
     }
 
@@ -51,7 +55,7 @@ final class HeldWrites {
         held.add(new Held(command, tick + timeoutTicks, tick + Math.min(timeoutTicks, leaderWaitTicks), reply));
     }
 
-    /** Proposes the held writes in arrival order, unless there is still no leader or a transfer is in progress. */
+    /** Proposes the held writes in arrival order, unless they must still wait. */
     void propose(Listener listener) {
         while (!held.isEmpty()) {
             Proposal proposal = proposals.propose(held.getFirst().command());

@@ -32,10 +32,6 @@ public final class HistoryStamper {
         this.wallClock = wallClock;
     }
 
-    boolean isClockSet() {
-        return wallClock.getAsLong() > 0;
-    }
-
     /** Makes times begin without waiting for a write, so that the revision before that write can be found by time. */
     public void tick() {
         if (stateMachine.history().awaitsFirstStamp()) {

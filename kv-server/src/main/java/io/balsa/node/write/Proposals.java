@@ -43,24 +43,22 @@ public final class Proposals {
 
     /**
      * Proposes a command like {@link Raft#propose}. Returns {@link Proposal.UnsupportedByMember} if a member does not support
-     * the command's version.
+     * the command's version, and {@link Proposal.Rejected} if the switch to it must wait for an earlier entry's commit.
      */
-    public Proposal propose(ByteBuffer requested) {
-        if (mayOverfillDisk(requested)) {
+    public Proposal propose(ByteBuffer command) {
+        if (mayOverfillDisk(command)) {
             return new Proposal.Busy(
                     raft.replication().unappliedBytes(), stateMachine.storage().spareBytes());
         }
-        ByteBuffer command = versions.substitute(requested);
-        int version = CommandCodec.versionWithoutWriteId(command);
-        if (version >= CommandVersions.LEASES) {
+        Proposal rejectedVersion = versions.activate(CommandCodec.version(command));
+        if (rejectedVersion != null) {
+            return rejectedVersion;
+        }
+        if (CommandCodec.versionWithoutWriteId(command) >= CommandVersions.LEASES) {
             leaseClock.beforeTtl();
         }
-        int requiredVersion = versions.requiredFor(requested, command);
         Proposal rejectedStamp = stamper.stampIfDue();
-        if (rejectedStamp != null) {
-            return rejectedStamp;
-        }
-        return versions.propose(command, requiredVersion);
+        return rejectedStamp != null ? rejectedStamp : raft.propose(command);
     }
 
     /**
@@ -81,8 +79,12 @@ public final class Proposals {
         }
     }
 
+    /** Raises a new or upgraded cluster to {@link CommandVersions#FLOOR} as soon as its leader can. */
+    void activateFloor() {
+        Proposal unused = versions.activate(CommandVersions.FLOOR);
+    }
+
     public void tick() {
-        versions.resumeHistoryTimes();
         stamper.tick();
     }
 }

@@ -70,6 +70,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     /** Proposes the waiting writes that can proceed. Called once per iteration of the Raft loop, after its inputs. */
     public void proposeWaiting(KvStateMachine stateMachine) {
+        proposals.activateFloor();
         heldWrites.propose(this::decided);
         idempotentWrites.decide(raft, stateMachine, tick, this);
         changes.resume(tick, this::changeDecided);
@@ -111,6 +112,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
             idempotentWrites.add(write.command(), write.since(), tick, timeoutTicks, write.reply());
             return;
         }
+        heldWrites.propose(this::decided); // Earlier writes go first.
         Proposal proposal = proposals.propose(write.command());
         if (HeldWrites.isAwaitingLeader(proposal)) {
             heldWrites.add(write.command(), tick, timeoutTicks, write.reply());

@@ -3,7 +3,6 @@ package io.balsa.server.auth;
 import static io.balsa.logging.ServerLog.LOG;
 
 import io.balsa.admission.auth.Tokens;
-import io.balsa.api.auth.AccessWrites;
 import io.balsa.audit.AuditEntry;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
@@ -14,6 +13,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.kv.TokenDetails;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
@@ -245,10 +245,8 @@ public final class OperatorToken {
 
     private void write(AccessCommand command, Credential token, String action) {
         inFlight = true;
-        AccessWrites.write(
-                node,
-                new Command.Authenticated(Credential.SERVER, command),
-                new Command.Authenticated(Credential.SERVER, command.withoutDetails()),
+        node.write(
+                CommandCodec.encode(new Command.Authenticated(Credential.SERVER, command)),
                 TIMEOUT_MILLIS,
                 result -> written(result, token, action));
     }

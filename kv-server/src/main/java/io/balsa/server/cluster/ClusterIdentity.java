@@ -6,12 +6,10 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
-import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.transport.PeerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -79,28 +77,16 @@ public final class ClusterIdentity {
     }
 
     /**
-     * Stores a new UUID. As the leader, also proposes one if the cluster has none, or if the founders disagree. Call it
-     * periodically. May block.
-     *
-     * @param reportedUuid returns the UUID that a member has recently reported, or an empty string
+     * Stores a new UUID. As the leader, also proposes one if the cluster has none. Call it periodically. May block.
      */
-    public void maintain(Function<NodeId, String> reportedUuid) {
+    public void maintain() {
         String known = uuid();
         store(known);
         NodeStatus status = node.get().status();
-        if (status.isLeader()
-                && (status.membership().clusterUuid().isEmpty() || isDisputed(status.membership(), reportedUuid))) {
+        if (status.isLeader() && status.membership().clusterUuid().isEmpty()) {
             MembershipChange assign = new MembershipChange.AssignClusterUuid(known.isEmpty() ? newUuid() : known);
             node.get().change(assign, status.membership().revision(), TIMEOUT_MILLIS, result -> {});
         }
-    }
-
-    /** Founders derive different initial memberships if one of them changes its directory during the bootstrap. */
-    private static boolean isDisputed(Membership membership, Function<NodeId, String> reportedUuid) {
-        return membership.revision() == 0
-                && membership.members().stream()
-                        .map(member -> reportedUuid.apply(member.id()))
-                        .anyMatch(uuid -> !uuid.isEmpty() && !uuid.equals(membership.clusterUuid()));
     }
 
     /** Prefers the founders' UUID, which another founder may have reported to clients. */
@@ -132,7 +118,7 @@ public final class ClusterIdentity {
     /**
      * Returns the reason why a peer belongs to another cluster, or null if nothing shows that it does.
      *
-     * @param peerUuid empty if the peer does not know its UUID, or runs an older release
+     * @param peerUuid empty if the peer does not know its UUID
      * @param membership this server's latest membership
      */
     @Nullable

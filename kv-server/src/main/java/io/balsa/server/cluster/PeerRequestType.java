@@ -1,14 +1,12 @@
 package io.balsa.server.cluster;
 
-import io.balsa.forward.SingleWrites;
 import java.util.Arrays;
 
 /**
  * The types of requests that servers send each other outside the Raft protocol, with the bytes that identify them.
  *
- * <p>Types that were added later start with the byte of {@link #REPORT}, so that an older server responds with its
- * status report instead of logging an unknown request. The prefix {@code -1, 1} is reserved for the transport's
- * {@code ForwardLink.OFFER}.
+ * <p>A server responds with its status report to an unknown type that starts with the byte of {@link #REPORT}. The prefix
+ * {@code -1, 1} is reserved for the transport's {@code ForwardLink.OFFER}, and {@code -1, 4} must not be reused.
  */
 enum PeerRequestType {
     /** Asks for the server's status report, a JSON object. */
@@ -18,10 +16,6 @@ enum PeerRequestType {
     /** Asks for the server IDs that the peer has seen two processes use at the same time. */
     DUPLICATES(-1, 3),
 
-    /** Asks for the command versions that other servers have announced to the peer. */
-    COMMAND_VERSIONS(-1, 4),
-    /** Carries a write forwarded by a follower that runs an older release; see {@link SingleWrites}. */
-    SINGLE_WRITE(SingleWrites.KIND),
     /**
      * Asks for the peer's election journal; see {@link TransportJournals}. Unlike the other types, this request has no
      * type prefix. It is recognized by its first byte, which is never negative.
@@ -56,14 +50,6 @@ enum PeerRequestType {
         if (request[0] == REPORT.prefix[0]) {
             return REPORT;
         }
-        if (request[0] == SINGLE_WRITE.prefix[0]) {
-            return SINGLE_WRITE;
-        }
         throw new IllegalArgumentException("unknown peer request type " + request[0]);
-    }
-
-    /** Returns whether an older server sent its status report in response to a type that it does not know. */
-    static boolean isReport(String response) {
-        return response.startsWith("{");
     }
 }

@@ -76,8 +76,6 @@ public final class Peers implements SpaceStatus {
                 System::nanoTime);
         transport =
                 new TcpTransport(vertx, transportConfig(), new TransportCallbacks(store.space(), requestHandler), tls);
-        PeerNotesFile versions = new PeerNotesFile(directory.path().resolve("peer-versions"));
-        transport.versions().restore(versions.read(), versions::write);
         PeerNotesFile outdated = new PeerNotesFile(directory.path().resolve("outdated-peers"));
         transport.rememberOutdatedPeers(outdated.read(), outdated::write);
         // Set the membership before the first hello, which includes the peer's expected directory ID.
@@ -264,19 +262,6 @@ public final class Peers implements SpaceStatus {
         boolean hasMoved =
                 own.port() != 0 && !Listeners.isWildcard(own) && !own.toString().equals(member.address());
         return hasMoved && node.get().status().membership().voters().size() == 1 ? own.toString() : null;
-    }
-
-    /** Asks the other members for the command version of any member that this server has never met. Call it periodically. */
-    public void learnMissingVersions() {
-        List<NodeId> members = node.get().status().membership().members().stream()
-                .map(Member::id)
-                .toList();
-        if (members.stream().anyMatch(member -> transport.commandVersionOf(member) == 0)) {
-            members.stream()
-                    .filter(transport::isConnectedTo)
-                    .forEach(peer -> TransportRemoteServers.commandVersions(transport, peer)
-                            .onSuccess(transport.versions()::addUnknown));
-        }
     }
 
     /** Logs a warning if this server has been removed. Call it periodically. */

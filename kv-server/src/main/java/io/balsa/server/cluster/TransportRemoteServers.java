@@ -3,7 +3,6 @@ package io.balsa.server.cluster;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.DuplicatesJson;
 import io.balsa.api.cluster.RemoteServers;
-import io.balsa.forward.SingleWrites;
 import io.balsa.health.Observations;
 import io.balsa.journal.ElectionJournal;
 import io.balsa.json.JsonObject;
@@ -70,35 +69,21 @@ public record TransportRemoteServers(
                 .onSuccess(reply::accept);
     }
 
-    static Future<List<String>> commandVersions(TcpTransport transport, NodeId server) {
-        return transport
-                .sendRequest(server, PeerRequestType.COMMAND_VERSIONS.request(), REPORT_MILLIS_MAX)
-                .map(response ->
-                        new String(response, StandardCharsets.UTF_8).lines().toList());
-    }
-
     /** Returns the URL of {@code server}'s etcd port, or an empty string if it has none. */
     public static Future<String> etcdUrl(TcpTransport transport, NodeId server) {
         return transport
                 .sendRequest(server, PeerRequestType.ETCD_URL.request(), REPORT_MILLIS_MAX)
-                .map(response -> new String(response, StandardCharsets.UTF_8))
-                .map(url -> PeerRequestType.isReport(url) ? "" : url);
+                .map(response -> new String(response, StandardCharsets.UTF_8));
     }
 
-    public static final class RequestHandler {
-        private final SingleWrites writes = new SingleWrites();
-
-        /** Returns the response to a peer request. May block. */
-        public byte[] handle(Api api, TcpTransport transport, ElectionJournal journal, String etcdUrl, byte[] request) {
-            return switch (PeerRequestType.of(request)) {
-                case REPORT -> api.report();
-                case ETCD_URL -> etcdUrl.getBytes(StandardCharsets.UTF_8);
-                case DUPLICATES -> DuplicatesJson.write(duplicates(transport));
-                case COMMAND_VERSIONS ->
-                    String.join("\n", transport.versions().lines()).getBytes(StandardCharsets.UTF_8);
-                case SINGLE_WRITE -> writes.serve(api.cluster().node(), request);
-                case JOURNAL -> TransportJournals.handleRequest(journal, request);
-            };
-        }
+    /** Returns the response to a peer request. May block. */
+    public static byte[] handle(
+            Api api, TcpTransport transport, ElectionJournal journal, String etcdUrl, byte[] request) {
+        return switch (PeerRequestType.of(request)) {
+            case REPORT -> api.report();
+            case ETCD_URL -> etcdUrl.getBytes(StandardCharsets.UTF_8);
+            case DUPLICATES -> DuplicatesJson.write(duplicates(transport));
+            case JOURNAL -> TransportJournals.handleRequest(journal, request);
+        };
     }
 }

@@ -65,11 +65,6 @@ public final class PeerReports {
         return last == null ? JsonObject.EMPTY : last.report();
     }
 
-    /** Returns the cluster UUID in a server's recent report, or an empty string. */
-    public String clusterUuidOf(NodeId peer) {
-        return recent(peer).object("status").text("clusterUuid");
-    }
-
     List<String> reachable() {
         return transport.responsivePeers();
     }
@@ -81,12 +76,9 @@ public final class PeerReports {
                 .anyMatch(status -> status.has("leader") || status.number("lastApplied", 0) > appliedIndex);
     }
 
-    /** Returns the members whose release understands a stall notice, however old their last report is. */
-    List<NodeId> acceptingStallNotices() {
-        return latest.entrySet().stream()
-                .filter(peer -> peer.getValue().report().object("status").has("stalledMillis"))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Returns the members that have reported, however long ago. */
+    List<NodeId> known() {
+        return List.copyOf(latest.keySet());
     }
 
     /** Returns the servers that follow this leader and have applied its log. */
@@ -98,11 +90,13 @@ public final class PeerReports {
                 continue;
             }
             JsonObject status = last.report().object("status");
-            if (status.text("leader").equals(leader.id().toString())
+            Speed speed = Speed.read(status);
+            if (speed != null
+                    && status.text("leader").equals(leader.id().toString())
                     && status.number("commitIndex", 0) - status.number("lastApplied", 0) <= UNAPPLIED_ENTRIES_MAX) {
                 peers.add(new HandoverPolicy.Peer(
                         member.id(),
-                        Speed.read(status),
+                        speed,
                         (int) status.number("leaderPriority", 0),
                         leader.members().stream()
                                 .map(NodeStatus.Member::id)

@@ -48,7 +48,7 @@ public final class StallAlarm {
         }
         if (stalledMillis > nextNoticeMillis) {
             nextNoticeMillis = stalledMillis + NOTICE_MILLIS;
-            reports.acceptingStallNotices().forEach(peer -> notices.send(vertx, peer, stalledMillis));
+            reports.known().forEach(peer -> notices.send(vertx, peer, stalledMillis));
         }
         lastStalledMillis = stalledMillis;
     }

@@ -35,7 +35,7 @@ import org.lmdbjava.Meta;
  *   state/      an LMDB environment: the keys and values, as of the last checkpoint
  *   state.new/  a snapshot that is being received; cleared at each start
  *   journal/    for diagnostics only: an LMDB environment with the recent elections, and the lock history in "locks"
- *   peer-versions, outdated-peers  what this server has learned about the other members; optional
+ *   outdated-peers  what this server has learned about the other members; optional
  *   operator.token  the token that --auth has generated, if this server was the first leader
  *   reserve     reserved space, released so that deletes succeed on a full disk
  *   native/     the libraries of LMDB and Netty, unpacked from the jar (except on Windows); cleared at each start

@@ -53,7 +53,7 @@ record Identity(
     private static final int ID_BYTES = 16;
 
     /**
-     * The cluster that the directory belongs to. Older releases drop all but its ID when they rewrite the file.
+     * The cluster that the directory belongs to. A file may have only its ID.
      *
      * @param uuid empty until it is known
      * @param isImplicit whether this server created the cluster only because it had neither peers nor join

@@ -61,7 +61,6 @@ public final class EntryCodec {
 
     private static final int SEAL_AT = 24;
     private static final int HEAD_CHECKSUM_AT = 44;
-    private static final int FORMAT_1_HEAD_BYTES = 40;
 
     private final Path file;
     private final CRC32C crc = new CRC32C();
@@ -195,9 +194,6 @@ public final class EntryCodec {
     /** Decodes the output of {@link #writeHead}, and throws if it is corrupt or has another format version. */
     public Head readHead(ByteBuffer source) {
         source.order(ByteOrder.LITTLE_ENDIAN);
-        if (source.remaining() == FORMAT_1_HEAD_BYTES && source.get(0) == 1) {
-            throw Corruption.version(file, 1, VERSION);
-        }
         if (source.remaining() != HEAD_BYTES) {
             throw Corruption.found(
                     file, "the term and vote record", "invalid size of " + source.remaining() + " bytes");

@@ -277,8 +277,7 @@ final class Checkpointer {
         }
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             writer.write(txn, table, cleaning);
-            int dataVersion = new KeyList(dbi, layout, txn).dataVersion();
-            layout.writeApplied(dbi.reserve(txn, layout.appliedKey(), StateLayout.appliedSize()), index, dataVersion);
+            layout.writeApplied(dbi.reserve(txn, layout.appliedKey(), StateLayout.appliedSize()), index);
             live = writer.liveBytes() + Environments.treeBytes(dbi, txn);
             occupied = occupiedBytes(txn);
             txn.commit();

@@ -1,6 +1,5 @@
 package io.balsa.storage.state;
 
-import io.balsa.kv.machine.Tables;
 import java.nio.ByteBuffer;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -53,11 +52,6 @@ record KeyList(Dbi<ByteBuffer> dbi, StateLayout layout, Txn<ByteBuffer> txn) {
             }
         }
         return children;
-    }
-
-    /** Returns the command version that the stored data requires; see {@link Tables#dataVersion}. */
-    int dataVersion() {
-        return Tables.dataVersion(marker -> contains(KeyNode.ROOT.row(marker)));
     }
 
     private boolean isEmpty(KeyNode node) {

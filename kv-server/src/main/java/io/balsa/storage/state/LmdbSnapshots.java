@@ -247,11 +247,6 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             return reader.index();
         }
 
-        /** Returns the command version that the backed-up data requires. */
-        public int dataVersion() {
-            return reader.dataVersion();
-        }
-
         /** Returns the next chunk, or null after the last. Throws IllegalStateException if the backup was aborted. */
         public @Nullable ByteBuffer next() {
             reader.awaitIndexed();

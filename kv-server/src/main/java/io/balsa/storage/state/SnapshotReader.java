@@ -28,7 +28,6 @@ final class SnapshotReader implements AutoCloseable {
     private final Cursor<ByteBuffer> cursor;
     private final SnapshotEncoder encoder;
     private final long index;
-    private final int dataVersion;
     private final long openedNanos;
     private long lastReadNanos;
     private long bytes;
@@ -55,7 +54,6 @@ final class SnapshotReader implements AutoCloseable {
         this.cursor = dbi.openCursor(txn);
         ByteBuffer applied = dbi.get(txn, layout.appliedKey());
         this.index = applied == null ? 0 : layout.readApplied(applied);
-        this.dataVersion = new KeyList(dbi, layout, txn).dataVersion();
         if (view != null && cursor.last() && StateLayout.isSegment(cursor.key())) {
             view.endAt(layout.segmentOf(cursor.key()));
         }
@@ -94,11 +92,6 @@ final class SnapshotReader implements AutoCloseable {
     /** Returns the index of the last log entry that the snapshot includes. */
     long index() {
         return index;
-    }
-
-    /** Returns the command version that the snapshot's data requires. */
-    int dataVersion() {
-        return dataVersion;
     }
 
     long bytes() {

@@ -41,7 +41,7 @@ public final class SnapshotSpace {
         this.marginBytes = marginBytes;
     }
 
-    /** Sets the source of the leader's {@link BufferedState#snapshotBytes}. It returns 0 for a leader of an older release. */
+    /** Sets the source of the leader's {@link BufferedState#snapshotBytes}. It returns 0 if that is unknown. */
     public void expect(LongSupplier bytes) {
         leaderSnapshotBytes = bytes;
     }

@@ -181,11 +181,8 @@ public final class SnapshotWriter implements AutoCloseable {
 
     private void finish() {
         layout.writeInstalled(dbi.reserve(currentTxn(), layout.installedKey(), StateLayout.installedSize()), installed);
-        int dataVersion = new KeyList(dbi, layout, currentTxn()).dataVersion();
         layout.writeApplied(
-                dbi.reserve(currentTxn(), layout.appliedKey(), StateLayout.appliedSize()),
-                lastIncluded.index(),
-                dataVersion);
+                dbi.reserve(currentTxn(), layout.appliedKey(), StateLayout.appliedSize()), lastIncluded.index());
         commit();
         try (Txn<ByteBuffer> read = env.txnRead()) {
             contents = new Segments(dbi, layout).read(read, KeyIndex.FULL_HASH_MASK);

@@ -1,6 +1,5 @@
 package io.balsa.storage.state;
 
-import io.balsa.kv.CommandVersions;
 import io.balsa.raft.EntryId;
 import io.balsa.storage.lmdb.Corruption;
 import java.nio.ByteBuffer;
@@ -33,9 +32,8 @@ import java.util.zip.CRC32C;
  *   +---+---+                               +---------+---------+---------+--------+
  *                                             4         1         8         8
  *   The last row is the last included entry of the installed snapshot. It is absent if none was ever installed.
- *   CRC32C: covers the entire key and the rest of the value. Format 1 omitted the key's first byte, so corruption of
- *   that byte went undetected. Format 2 stored each value with its key. Format 4 is format 3 with data that
- *   needs command version 7. Only such a state is marked with it, so that older releases can open all others.
+ *   CRC32C: covers the entire key and the rest of the value. Formats 3 and 4 have the same layout, but format 3
+ *   has no data that needs command version 7.
  * </pre>
  *
  * <p>Not thread-safe. Methods that return an LMDB key share one buffer, which is valid only until the next such call.
@@ -51,9 +49,8 @@ public final class StateLayout {
     static final byte CHILD_NODES = 2;
 
     private static final byte SEGMENT = 2;
-    private static final byte VERSION = 3;
-    private static final byte VERSION_WITH_LONG_KEYS = 4;
-    private static final byte FORMAT_1 = 1;
+    private static final byte OLDEST_VERSION = 3;
+    private static final byte VERSION = 4;
     private static final int APPLIED_BYTES = CHECKSUM_BYTES + 1 + Long.BYTES;
     private static final int INSTALLED_BYTES = CHECKSUM_BYTES + 1 + 2 * Long.BYTES;
     private static final byte[] INSTALLED = {1};
@@ -147,13 +144,9 @@ public final class StateLayout {
         return APPLIED_BYTES;
     }
 
-    /** @param dataVersion the command version that the data requires */
-    void writeApplied(ByteBuffer target, long index, int dataVersion) {
+    void writeApplied(ByteBuffer target, long index) {
         byte[] value = new byte[APPLIED_BYTES - CHECKSUM_BYTES];
-        ByteBuffer.wrap(value)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .put(dataVersion < CommandVersions.LONG_KEYS ? VERSION : VERSION_WITH_LONG_KEYS)
-                .putLong(index);
+        ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).put(VERSION).putLong(index);
         writeLocal(target, NO_BYTES, value);
     }
 
@@ -190,9 +183,6 @@ public final class StateLayout {
 
     private ByteBuffer readLocal(byte[] key, ByteBuffer stored) {
         byte version = stored.get(CHECKSUM_BYTES);
-        if (version == FORMAT_1 && hasFormat1Checksum(key, stored)) {
-            throw Corruption.version(file, version, VERSION_WITH_LONG_KEYS);
-        }
         byte[] value = new byte[stored.remaining() - CHECKSUM_BYTES];
         stored.get(CHECKSUM_BYTES, value);
         int found = stored.order(ByteOrder.LITTLE_ENDIAN).getInt(0);
@@ -200,17 +190,10 @@ public final class StateLayout {
         if (found != checksum) {
             throw Corruption.found(file, describe(key), Corruption.checksums(found, checksum));
         }
-        if (version != VERSION && version != VERSION_WITH_LONG_KEYS) {
-            throw Corruption.version(file, version, VERSION_WITH_LONG_KEYS);
+        if (version < OLDEST_VERSION || version > VERSION) {
+            throw Corruption.version(file, version, VERSION);
         }
         return ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private boolean hasFormat1Checksum(byte[] key, ByteBuffer stored) {
-        crc.reset();
-        crc.update(key);
-        crc.update(stored.slice(CHECKSUM_BYTES, stored.remaining() - CHECKSUM_BYTES));
-        return stored.order(ByteOrder.LITTLE_ENDIAN).getInt(0) == (int) crc.getValue();
     }
 
     /** Describes a key for an error message. */

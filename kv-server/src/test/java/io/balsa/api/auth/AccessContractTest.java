@@ -11,7 +11,6 @@ import io.balsa.api.TestServer.Response;
 import io.balsa.api.batch.BinaryBodies;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Route;
-import io.balsa.kv.CommandVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -375,28 +374,6 @@ class AccessContractTest {
                             .status())
                     .as(bad)
                     .isEqualTo(400);
-        }
-    }
-
-    @Test
-    void mixedVersionClusterCreatesAuthTokensButRejectsOnesWithATtl() {
-        server.node.commandVersion = 4;
-        try {
-            assertThat(as("operator", "POST", "/v1/users/app/tokens", null).status())
-                    .isEqualTo(201);
-            assertThat(as("operator", "GET", "/v1/users/app/tokens", null)
-                            .json()
-                            .at("/items/0/created")
-                            .isNull())
-                    .isTrue();
-            assertThat(as("operator", "POST", "/v1/users/app/tokens", "{\"ttl\":\"1d\"}")
-                            .code())
-                    .isEqualTo("not_known_to_all");
-            assertThat(as("operator", "PUT", "/v1/roles/b", "{\"cluster\":\"backup\"}")
-                            .code())
-                    .isEqualTo("not_known_to_all");
-        } finally {
-            server.node.commandVersion = CommandVersions.NEWEST;
         }
     }
 }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
-import io.balsa.api.TestServer.Response;
 import io.balsa.journal.Election;
-import io.balsa.journal.ElectionCodec;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
 import java.util.List;
@@ -107,8 +105,6 @@ public class ElectionContractTest {
         JsonNode answer = server.get("/v1/cluster/elections?local").json();
         assertThat(answer.path("elections")).hasSize(2);
         assertThat(answer.path("unreachable")).isEmpty();
-        Response bytes = server.get("/v1/cluster/elections/7?local", "Accept", "application/octet-stream");
-        assertThat(ElectionCodec.decode(bytes.body())).containsExactly(election(7));
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.balsa.api.EventReader;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Response;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
@@ -34,7 +33,6 @@ class HistoryContractTest {
 
     @BeforeEach
     void startAnEmptyHistory() {
-        server.node.commandVersion = CommandVersions.NEWEST;
         server.put("/v1/history", OFF);
         server.put("/v1/history", "{\"enabled\":true,\"maxBytes\":268435456,\"maxAge\":\"24h\"}");
     }
@@ -270,9 +268,7 @@ class HistoryContractTest {
     }
 
     @Test
-    void enablingMvccHistoryNeedsAllServersUpgradedAndCompactionRedirectsToTheLeader() {
-        server.node.commandVersion = CommandVersions.HISTORY - 1;
-        assertThat(server.put("/v1/history", "{\"enabled\":true}").code()).isEqualTo("not_known_to_all");
+    void compactionRedirectsToTheLeader() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(compact(1).header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/history/compact");
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer;
-import io.balsa.kv.CommandVersions;
 import io.balsa.node.SpaceAlarm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,10 +57,7 @@ final class WriteIdContractTest {
     }
 
     @Test
-    void sessionsAreOfferedOnlyIfAllMembersSupportThem() {
+    void statusOffersSessions() {
         assertThat(server.get("/v1/status").headers()).containsKey("kv-write-since");
-        server.node.commandVersion = CommandVersions.WRITE_SESSIONS - 1;
-        assertThat(server.get("/v1/status").headers()).doesNotContainKey("kv-write-since");
-        server.node.commandVersion = CommandVersions.NEWEST;
     }
 }

@@ -113,7 +113,7 @@ class LockRetryContractTest {
     }
 
     @Test
-    void legacyClientRetryAfterLeaseExpiryGets202AndItsNextLockPollGetsLeaseNotFound() {
+    void retryOfAnExpiredQueueEntryGetsLeaseNotFound() {
         byte[] body = "{\"ttl\":\"100s\"}".getBytes(StandardCharsets.UTF_8);
         String[] headers = {"Idempotency-Key", "old", "Idempotency-Since", "0"};
         long lease = leaseOf(server.send("POST", "/v1/locks/old?queue", body, headers));
@@ -121,8 +121,7 @@ class LockRetryContractTest {
 
         Response retry = server.send("POST", "/v1/locks/old?queue", body, headers);
 
-        assertThat(retry.status()).isEqualTo(202);
-        assertThat(retry.json().path("ttlMillis").asLong()).isEqualTo(1_000);
+        assertThat(retry.code()).isEqualTo("lease_not_found");
         assertThat(server.get("/v1/locks/old?place=" + lease).code()).isEqualTo("lease_not_found");
     }
 

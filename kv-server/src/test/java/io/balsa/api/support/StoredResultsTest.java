@@ -31,7 +31,7 @@ final class StoredResultsTest {
             Outcome.NoWaiter.class,
             Outcome.SteppingDown.class,
             Outcome.FutureRevision.class, // Its commands have no key.
-            Outcome.Invalid.class); // It is stored, but an older server's bad_request has the same code.
+            Outcome.Invalid.class); // It is stored, but a malformed request gets the same code.
 
     private static final Map<Class<?>, Object> SAMPLES = Map.of(
             long.class,

@@ -60,7 +60,7 @@ final class BackupCommandTest {
                 1_000);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.write(new BackupHead("test", uuid, index, Instant.EPOCH, 5, isLastResort)
+        out.write(new BackupHead("test", uuid, index, Instant.EPOCH, isLastResort)
                 .line()
                 .array());
         ByteBuffer chunk = encoder.next();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,11 +16,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ClusterCommandsTest {
     private static final String MEMBERS = "{\"clusterId\":\"c\",\"leader\":\"n1\",\"leaderUrl\":null,\"term\":3,"
             + "\"membershipRevision\":8,\"failureTolerance\":0,\"members\":[{\"id\":\"n1\",\"role\":\"voter\","
-            + "\"raftAddress\":\"h:1\",\"httpUrl\":\"http://h:2\",\"isLeader\":true,\"lag\":0},{\"id\":\"n4\",\"role\":\"learner\","
-            + "\"raftAddress\":\"h:4\",\"httpUrl\":null,\"isLeader\":false,\"lag\":12}]}";
+            + "\"raftAddress\":\"h:1\",\"httpUrl\":\"http://h:2\",\"isLeader\":true,\"lag\":0,\"health\":\"up\"},{\"id\":\"n4\",\"role\":\"learner\","
+            + "\"raftAddress\":\"h:4\",\"httpUrl\":null,\"isLeader\":false,\"lag\":12}],"
+            + "\"health\":\"unknown\",\"healthSummary\":\"n4 could not be checked.\"}";
 
     @RegisterExtension
     private final Terminal terminal = new Terminal();
+
+    @BeforeEach
+    void scriptStatus() {
+        terminal.scriptStatus();
+    }
 
     /** Returns the output above the health verdict. */
     private String table() {
@@ -50,7 +57,7 @@ final class ClusterCommandsTest {
         String dead = "http://127.0.0.1:" + Ports.free();
         String members =
                 "{\"role\":\"leader\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"revision\":9,\"commitIndex\":12,"
-                        + "\"lastApplied\":11,\"version\":\"0.1\",\"failureTolerance\":1,\"membershipRevision\":0,\"members\":["
+                        + "\"lastApplied\":11,\"version\":\"0.1\",\"failureTolerance\":1,\"health\":\"healthy\",\"membershipRevision\":0,\"members\":["
                         + "{\"id\":\"n1\",\"role\":\"voter\",\"httpUrl\":\""
                         + terminal.url() + "\"},{\"id\":\"n2\",\"role\":\"voter\",\"httpUrl\":\"" + dead + "\"}]}";
         terminal.respond(200, members);
@@ -78,10 +85,10 @@ final class ClusterCommandsTest {
                 + "\"version\":\"0.1\",\"failureTolerance\":0,\"membershipRevision\":0,"
                 + "\"members\":[{\"id\":\"n1\",\"role\":\"voter\",\"httpUrl\":\"" + terminal.url()
                 + "\"}]";
-        terminal.respond(200, "{\"role\":\"leader\"," + base + "}");
+        terminal.respond(200, "{\"role\":\"leader\",\"health\":\"healthy\"," + base + "}");
         assertThat(terminal.run("status")).isZero();
         assertThat(table()).hasLineCount(2).contains("n1").contains("leader").contains(terminal.url());
-        terminal.respond(200, "{\"role\":\"candidate\"," + base + "}");
+        terminal.respond(200, "{\"role\":\"candidate\",\"health\":\"unavailable\"," + base + "}");
         assertThat(terminal.run("status")).isEqualTo(4);
         assertThat(terminal.run("status", "-o", "json")).isEqualTo(4);
         assertThat(terminal.out()).contains("\"role\":\"candidate\"");
@@ -137,7 +144,7 @@ final class ClusterCommandsTest {
                         n4      learner         12   h:4   -           unknown
                         revision 8
 
-                        unknown: n4 could not be checked. The cluster can tolerate no more voter failures.
+                        unknown: n4 could not be checked.
                         """);
         terminal.clear();
         assertThat(terminal.run("member", "add", "n4=h:4", "--learner", "--if-revision", "7", "-o", "json"))

@@ -102,7 +102,8 @@ final class AccessCommandsTest {
         assertThat(terminal.run("token", "new", "nobody")).isEqualTo(1);
         terminal.respond(200, "{\"deleted\":0}");
         assertThat(terminal.run("token", "delete", "3f2a90c1b2d4e5f6")).isEqualTo(1);
-        assertThat(terminal.requests()).contains("POST /v1/users/app/tokens ", "DELETE /v1/tokens/3f2a90c1b2d4e5f6 ");
+        assertThat(terminal.requests())
+                .contains("POST /v1/users/app/tokens {\"label\":\"\"}", "DELETE /v1/tokens/3f2a90c1b2d4e5f6 ");
     }
 
     @Test

@@ -19,22 +19,22 @@ class ClusterCheckTest {
 
     private final Map<String, Response> servers = new LinkedHashMap<>();
     private final List<JsonObject> members = new ArrayList<>();
+    private final List<JsonObject> findings = new ArrayList<>();
     private boolean isLimited = true;
 
     ClusterCheckTest() {
         for (int i = 1; i <= 3; i++) {
             String url = "https://10.0.0." + i + ":8081";
             says(url, "n" + i, Map.of());
-            members.add(member(i, 0, 10));
+            members.add(member(i));
         }
     }
 
-    private static JsonObject member(int i, long lag, long sinceContactMillis) {
+    private static JsonObject member(int i) {
         Map<String, Object> member = new HashMap<>(Map.of("id", "n" + i, "role", "voter"));
         member.put("raftAddress", "10.0.0." + i + ":9081");
         member.put("httpUrl", "https://10.0.0." + i + ":8081");
-        member.put("lag", Long.toString(lag));
-        member.put("sinceContactMillis", Long.toString(sinceContactMillis));
+        member.put("health", "up");
         return new JsonObject(member);
     }
 
@@ -67,7 +67,7 @@ class ClusterCheckTest {
 
     private List<String> found() {
         Diagnosis diagnosis = new Diagnosis();
-        Response cluster = response(Map.of("members", members), 0); // Without a verdict, like an earlier release.
+        Response cluster = response(Map.of("members", members, "health", "healthy", "findings", findings), 0);
         List<Survey.Server> all = new ArrayList<>();
         servers.forEach(
                 (url, status) -> all.add(new Survey.Server(url, true, status, status.isOk() ? cluster : status)));
@@ -130,16 +130,8 @@ class ClusterCheckTest {
     }
 
     @Test
-    void reportsLaggingAndDisconnectedMembers() {
-        members.set(1, member(2, 20_000, 10));
-        members.set(2, member(3, 0, 9_000));
-        assertThat(found()).containsExactly("member-behind: n2", "member-cut-off: n3");
-    }
-
-    @Test
-    void reportsAFullDiskAndAQuarantinedStore() {
-        says("https://10.0.0.2:8081", "n2", Map.of("writable", "false"));
-        says("https://10.0.0.3:8081", "n3", Map.of("setAsideStores", "1"));
-        assertThat(found()).containsExactly("out-of-room: n2", "store-set-aside: n3");
+    void reportsTheFindingsOfTheCluster() {
+        findings.add(new JsonObject(Map.of("name", "out-of-room", "where", "n2")));
+        assertThat(found()).containsExactly("out-of-room: n2");
     }
 }

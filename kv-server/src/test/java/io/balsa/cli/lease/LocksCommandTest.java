@@ -100,10 +100,10 @@ final class LocksCommandTest {
     }
 
     @Test
-    void historyNeedsANameAndANewServer() {
+    void historyNeedsANameAndAResponse() {
         assertThat(terminal.run("locks", "--history")).isEqualTo(2);
         assertThat(history(404, "{\"code\":\"not_found\"}", "table")).isEqualTo(4);
-        assertThat(terminal.err()).contains("0.6.0 or later");
+        assertThat(terminal.err()).contains("404 not_found");
     }
 
     @Test

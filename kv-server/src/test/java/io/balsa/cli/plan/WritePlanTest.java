@@ -30,7 +30,7 @@ final class WritePlanTest {
     }
 
     private static KeyValue entry(String key, int bytes) {
-        return new KeyValue(Key.of(key), ByteBuffer.allocate(bytes), 1, 1, 1);
+        return new KeyValue(Key.of(key), ByteBuffer.allocate(bytes), 1, 1, 1, 0);
     }
 
     @Test

@@ -347,7 +347,7 @@ final class EtcdServerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "etcdserverpb.Maintenance/Downgrade, maintenance/downgrade, COMPATIBILITY.md",
+        "etcdserverpb.Maintenance/Downgrade, maintenance/downgrade, upgrade.md",
         "etcdserverpb.Cluster/MemberAdd, cluster/member/add, balsa member add",
         "etcdserverpb.KV/RangeStream, kv/rangestream, does not implement"
     })

@@ -75,7 +75,7 @@ final class EtcdCodecTest {
     }
 
     @Test
-    void everyCommandRoundTripsAndIsUnknownToOlderReleases() throws MalformedCommandException {
+    void everyCommandRoundTripsAndIsUnknownToOlderVersions() throws MalformedCommandException {
         for (Command command : examples()) {
             ByteBuffer bytes = CommandCodec.encode(command);
             assertThat(CommandCodec.decode(bytes)).isEqualTo(command);

@@ -93,17 +93,17 @@ final class AccessEditTest {
     }
 
     @Test
-    void onlyDataThatOlderReleasesWouldMisreadRaisesTheDataVersion() {
+    void dataOfCommandVersion7IsMarkedInTheState() {
         setup().subList(0, 3).forEach(this::change);
-        assertThat(machine.dataVersion()).isLessThan(CommandVersions.ACCESS_EDITS);
+        assertThat(state.get(Tables.VERSION_7_DATA)).isNull();
         for (Command command : List.of(
                 new AccessEdit.AddUser("app", PASSWORD),
                 new AccessCommand.PutUser("a:b", List.of()),
                 new AccessEdit.AddRole("a b"),
                 new AccessCommand.PutRole(new Role("r", List.of(EXACT), Role.ClusterPermission.NOTHING)))) {
-            KvStateMachine fresh = new KvStateMachine(new MemoryState());
-            Outcome unused = fresh.apply(1, CommandCodec.encode(command));
-            assertThat(fresh.dataVersion()).as("%s", command).isEqualTo(CommandVersions.ACCESS_EDITS);
+            MemoryState fresh = new MemoryState();
+            Outcome unused = new KvStateMachine(fresh).apply(1, CommandCodec.encode(command));
+            assertThat(fresh.get(Tables.VERSION_7_DATA)).as("%s", command).isNotNull();
         }
     }
 
@@ -125,16 +125,6 @@ final class AccessEditTest {
                 .isInstanceOf(Outcome.Denied.class);
         assertThat(apply(new Command.Authenticated(Credential.SERVER, put))).isInstanceOf(Outcome.Written.class);
         assertThat(new KvStateMachine(state).access().sessionEpoch()).isEqualTo(7);
-    }
-
-    @Test
-    void dataNeedsVersion8WhileAuthenticationLacksTheOperatorUser() {
-        setup().subList(0, 3).forEach(this::change);
-        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isLessThan(8);
-        change(new AccessEdit.RemoveOperator());
-        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isEqualTo(8);
-        change(new AccessCommand.PutToken(PASSWORD.token(), "operator"));
-        assertThat(Tables.dataVersion(key -> state.get(key) != null)).isLessThan(8);
     }
 
     @Test

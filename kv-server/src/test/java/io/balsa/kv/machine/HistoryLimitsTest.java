@@ -79,7 +79,6 @@ class HistoryLimitsTest {
 
         assertThat(machine.stateHash()).isEqualTo(hash);
         assertThat(state.size()).as("the revision and the hash").isEqualTo(2);
-        assertThat(machine.dataVersion()).isEqualTo(5);
         assertThat(machine.history().millisBetweenTrims()).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -410,7 +409,7 @@ class HistoryLimitsTest {
         requireVersion(7);
         apply(new HistoryCommand.Enable(1 << 20, 0));
         createAndDeleteLongKeys(0, 1_000);
-        assertThat(storedBytes()).as("as in release 0.2.0").isGreaterThan(1_900_000);
+        assertThat(storedBytes()).as("before command version 8").isGreaterThan(1_900_000);
 
         requireVersion(8);
         createAndDeleteLongKeys(1_000, 2_000);
@@ -465,7 +464,6 @@ class HistoryLimitsTest {
 
         assertThat(machine.history().status().bytes()).isZero();
         assertThat(storedBytes()).isZero();
-        assertThat(machine.dataVersion()).isEqualTo(8);
         int keys = 1 + 2 * keysPerSlice;
         assertThat(machine.query(new Query.Count(ALL, 10_000)))
                 .isEqualTo(new QueryResult.Count(100_000 + keys, keys, false));

@@ -25,7 +25,6 @@ final class IdempotencyTableTest {
         return apply(new LeaseCommand.Acquire(LOCK, 60_000, 1_000, ByteBuffer.allocate(0)));
     }
 
-    /** 0.6.0 restores backups with this table, and cannot decode these outcomes. */
     @Test
     void rejectionsOfCommandVersion10AreNotStored() {
         long fence = ((Outcome.Granted) acquire()).lease();

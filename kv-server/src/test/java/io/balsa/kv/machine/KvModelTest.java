@@ -144,27 +144,6 @@ class KvModelTest {
         assertThat(reached).containsOnly(limits.leases(), limits.keysPerLease());
     }
 
-    @Test
-    @Randomized
-    void upgradingToCommandVersion5OnDemandGivesTheSameOutcomesAsStartingWithIt() {
-        long seed = RandomCommands.seed("KvModelTest.needs");
-        StateLimits limits = new StateLimits(ATTEMPTS_MAX, Long.MAX_VALUE, 4, 2, History.ENTRY_BYTES_MAX);
-        for (int round = 0; round < 40; round++) {
-            RandomCommands commands = new RandomCommands(new Random(seed + round));
-            ModelStore corrected = new ModelStore(ATTEMPTS_MAX, limits);
-            corrected.require(5);
-            KvStateMachine machine = new KvStateMachine(new MemoryState(), ChangeListener.NONE, limits);
-            for (int step = 0; step < 50; step++) {
-                Command command = commands.nearLeaseLimits(corrected.revision());
-                if (machine.needsCorrectedRules(CommandCodec.encode(command))) {
-                    upgrade(machine, corrected);
-                }
-                assertThat(machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command)))
-                        .isEqualTo(corrected.apply(command));
-            }
-        }
-    }
-
     private static void compareAnswers(String when, KvStateMachine machine, ModelStore model, RandomCommands commands) {
         Key key = commands.key();
         assertThat(machine.query(new Query.Get(key)))

@@ -164,11 +164,11 @@ class LeasesTest {
     void restoredStateKeepsItsDataVersionButNoRecordOfALease() {
         long lease = grant(1_000);
         put("k".repeat(Key.SHORT_BYTES_MAX), lease);
-        assertThat(machine.dataVersion()).isEqualTo(5);
+        assertThat(state.get(Tables.VERSION_7_DATA)).isNull();
         put("k".repeat(Key.SHORT_BYTES_MAX + 1), lease);
 
         machine.resetForNewCluster(100, false, () -> {});
-        assertThat(machine.dataVersion()).isEqualTo(7);
+        assertThat(state.get(Tables.VERSION_7_DATA)).isNotNull();
         assertThat(state.get(Tables.longKeyBytesRecord(lease))).isNull();
     }
 

@@ -84,20 +84,9 @@ class OmittedValuesTest {
 
         apply(new HistoryCommand.Stamp(1));
         assertThat(copiesPerUpdate(LARGE - 1)).isEqualTo(2);
-        assertThat(machine.dataVersion()).isEqualTo(6);
         assertThat(copiesPerUpdate(LARGE)).isEqualTo(1);
-        assertThat(machine.dataVersion()).isEqualTo(7);
 
         assertThat(replay(0)).isEqualTo(revisions(1, 6));
-    }
-
-    @Test
-    void restoreToCommandVersion6StoresBothValues() {
-        enableWithVersion7();
-        machine.resetForNewCluster(1_000, false, () -> {});
-
-        assertThat(copiesPerUpdate(LARGE)).isEqualTo(2);
-        assertThat(machine.dataVersion()).isEqualTo(6);
     }
 
     @Test

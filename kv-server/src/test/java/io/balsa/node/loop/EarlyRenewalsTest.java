@@ -19,11 +19,10 @@ import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Observer;
 import io.balsa.node.RevisionListener;
-import io.balsa.node.Transport;
 import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
-import io.balsa.raft.Envelope;
+import io.balsa.raft.MembershipChange;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,21 +47,12 @@ final class EarlyRenewalsTest {
     private final KvStateMachine machine = new KvStateMachine(new MemoryState());
     private final MemoryLog log = new MemoryLog();
     private boolean isStalled;
-    private int commandVersion = CommandVersions.NEWEST;
     private long millis;
     private final RaftLoop loop = TestLoop.of(
             machine,
             log,
             VoterRecorder.NONE,
-            new Transport() {
-                @Override
-                public void send(List<Envelope> envelopes) {}
-
-                @Override
-                public int commandVersionOf(NodeId server) {
-                    return commandVersion;
-                }
-            },
+            envelopes -> {},
             RevisionListener.NONE,
             Observer.NONE,
             () -> millis * 1_000_000,
@@ -146,7 +136,22 @@ final class EarlyRenewalsTest {
         return new Command.Authenticated(Credential.SERVER, command);
     }
 
+    /** Appends the membership, whose command version starts the corrected rules once it is applied. */
+    private void logCommandVersion() {
+        loop.turn(List.of(node -> node.change(
+                new MembershipChange.RequireCommandVersion(CommandVersions.FLOOR),
+                MembershipChange.ANY_REVISION,
+                1_000,
+                result -> {})));
+        loop.turn(List.of());
+    }
+
     private void enableAuth() {
+        logCommandVersion();
+        enableAuthUnderOldRules();
+    }
+
+    private void enableAuthUnderOldRules() {
         Role.Grant own = new Role.Grant("own/".getBytes(StandardCharsets.UTF_8), Role.Permission.WRITE.bit);
         apply(new AccessCommand.PutRole(new Role("own", List.of(own), Role.ClusterPermission.NOTHING)));
         apply(new AccessCommand.PutUser("holder", List.of("own")));
@@ -271,12 +276,11 @@ final class EarlyRenewalsTest {
 
     @Test
     void callerThatStricterRulesDenyIsNotConfirmed() {
-        commandVersion = CommandVersions.USERS;
-        enableAuth();
+        enableAuthUnderOldRules();
         long lease = grant(byHolder(new LeaseCommand.Grant(TTL)));
         apply(byOperator(new AccessCommand.PutUser("holder", List.of())));
-        commandVersion = CommandVersions.NEWEST;
         leaveUnapplied();
+        logCommandVersion();
 
         assertFails(byHolder(renewal(lease)), Outcome.Denied.class);
     }

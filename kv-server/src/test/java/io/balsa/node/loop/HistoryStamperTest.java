@@ -3,7 +3,6 @@ package io.balsa.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.MemoryState;
@@ -15,10 +14,8 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Observer;
 import io.balsa.node.RevisionListener;
 import io.balsa.node.Timeouts;
-import io.balsa.node.Transport;
 import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterRecorder;
-import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,23 +33,12 @@ final class HistoryStamperTest {
     private final MemoryLog log = new MemoryLog();
     private long wallMillis = START;
     private long nanos;
-    private int supportedVersion = CommandVersions.NEWEST;
-
-    private final Transport transport = new Transport() {
-        @Override
-        public void send(List<Envelope> envelopes) {}
-
-        @Override
-        public int commandVersionOf(NodeId server) {
-            return supportedVersion;
-        }
-    };
 
     private final RaftLoop loop = TestLoop.of(
             machine,
             log,
             VoterRecorder.NONE,
-            transport,
+            envelopes -> {},
             RevisionListener.NONE,
             Observer.NONE,
             () -> nanos,
@@ -92,10 +78,6 @@ final class HistoryStamperTest {
 
     private long revisionAt(long time) {
         return ((QueryResult.Timed) machine.query(new Query.RevisionAt(time))).found();
-    }
-
-    private int commandVersion() {
-        return loop.status().membership().commandVersion();
     }
 
     @Test
@@ -161,41 +143,8 @@ final class HistoryStamperTest {
     }
 
     @Test
-    void afterAnUpgradeTimesBeginOnlyWhenHistoryIsTurnedOnAgain() {
-        supportedVersion = 6;
-        write(ENABLE);
-        long old = write(PUT);
-        supportedVersion = 7;
-        write(new HistoryCommand.Enable(0, HOUR));
-        write(new HistoryCommand.EnableForEtcd());
-        pass(2_000);
-        assertThat(timeOf(write(PUT))).isZero();
-        assertThat(commandVersion()).isEqualTo(6);
-
-        write(ENABLE);
-        assertThat(timeOf(write(PUT))).isEqualTo(wallMillis);
-        assertThat(timeOf(old)).isZero();
-    }
-
-    @Test
     void newClusterWithAnEtcdPortHasTimes() {
-        write(new HistoryCommand.EnableForEtcd());
+        write(new HistoryCommand.AdvanceForEtcd());
         assertThat(timeOf(write(PUT))).isEqualTo(START);
-    }
-
-    @Test
-    void afterAnUpgradeOverheadCountsOnlyWhenHistoryIsTurnedOnAgain() {
-        supportedVersion = 7;
-        write(ENABLE);
-        supportedVersion = 8;
-        write(new HistoryCommand.Enable(0, HOUR));
-        write(new HistoryCommand.EnableForEtcd());
-        pass(2_000);
-        assertThat(commandVersion()).isEqualTo(7);
-
-        write(ENABLE);
-
-        assertThat(commandVersion()).isEqualTo(8);
-        assertThat(machine.dataVersion()).isEqualTo(8);
     }
 }

@@ -111,7 +111,7 @@ final class HistoryTurnsTest {
     @Test
     void enablingMvccHistoryForEtcdOnExistingDataMakesTheCurrentRevisionWatchable() {
         run(put(KEY, 1));
-        run(write(new HistoryCommand.EnableForEtcd()), write(new HistoryCommand.EnableForEtcd()));
+        run(write(new HistoryCommand.AdvanceForEtcd()), write(new HistoryCommand.AdvanceForEtcd()));
 
         assertThat(machine.revision()).isEqualTo(2);
         assertThat(machine.history().status().hasChangesOf(2)).isTrue();

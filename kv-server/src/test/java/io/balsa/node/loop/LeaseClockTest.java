@@ -3,7 +3,6 @@ package io.balsa.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
@@ -37,15 +36,7 @@ final class LeaseClockTest {
     private final KvStateMachine stateMachine = new KvStateMachine(new MemoryState());
     private long millis = 1_000;
 
-    private final Transport transport = new Transport() {
-        @Override
-        public void send(List<Envelope> envelopes) {}
-
-        @Override
-        public int commandVersionOf(NodeId server) {
-            return CommandVersions.LEASES;
-        }
-    };
+    private final Transport transport = envelopes -> {};
 
     private final RaftLoop loop = TestLoop.of(
             stateMachine, log, VoterRecorder.NONE, transport, new Observer() {}, () -> millis * 1_000_000, SELF);

@@ -3,7 +3,6 @@ package io.balsa.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandVersions;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
@@ -20,7 +19,6 @@ import io.balsa.node.Timeouts;
 import io.balsa.node.Transport;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
-import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,15 +33,7 @@ final class LockWaitsTest {
     private final KvStateMachine stateMachine = new KvStateMachine(new MemoryState());
     private long millis = 1_000;
 
-    private final Transport transport = new Transport() {
-        @Override
-        public void send(List<Envelope> envelopes) {}
-
-        @Override
-        public int commandVersionOf(NodeId server) {
-            return CommandVersions.LEASES;
-        }
-    };
+    private final Transport transport = envelopes -> {};
 
     private final RaftLoop loop = TestLoop.of(
             stateMachine,

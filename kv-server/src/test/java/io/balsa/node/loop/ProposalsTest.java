@@ -3,15 +3,7 @@ package io.balsa.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.kv.Command;
-import io.balsa.kv.Credential;
-import io.balsa.kv.Key;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.MemoryState;
-import io.balsa.kv.TxnOperation;
-import io.balsa.kv.codec.CommandCodec;
-import io.balsa.kv.machine.KvStateMachine;
-import io.balsa.node.Observer;
+import io.balsa.kv.CommandVersions;
 import io.balsa.node.Refusal;
 import io.balsa.node.StorageException;
 import io.balsa.node.Transport;
@@ -34,13 +26,14 @@ import org.junit.jupiter.api.Test;
 final class ProposalsTest {
     private static final NodeId SELF = new NodeId(1);
     private static final NodeId FOLLOWER = new NodeId(2);
+    private static final int NEXT = CommandVersions.NEWEST + 1;
     private static final ByteBuffer OLD = ByteBuffer.wrap(new byte[] {1, 99});
-    private static final ByteBuffer NEW = ByteBuffer.wrap(new byte[] {2, 99});
+    private static final ByteBuffer NEW = ByteBuffer.wrap(new byte[] {NEXT, 99});
 
     private final MemoryLog log = new MemoryLog();
     private final List<WriteResult> results = new ArrayList<>();
-    private int ownVersion = 2;
-    private int followersVersion = 1;
+    private int ownVersion = NEXT;
+    private int followersVersion = CommandVersions.FLOOR;
 
     private final Transport transport = new Transport() {
         @Override
@@ -52,8 +45,7 @@ final class ProposalsTest {
         }
     };
 
-    private final RaftLoop loop =
-            TestLoop.of(new KvStateMachine(new MemoryState()), log, transport, new Observer() {}, SELF, FOLLOWER);
+    private final RaftLoop loop = TestLoop.ofNewCluster(log, transport, SELF, FOLLOWER);
 
     private static Input from(Message message) {
         return loop -> loop.receive(List.of(new Envelope(FOLLOWER, SELF, message)));
@@ -81,50 +73,71 @@ final class ProposalsTest {
         assertThat(loop.status().isLeader()).isTrue();
     }
 
+    private void commitAll() {
+        loop.turn(List.of(acknowledged(log.last().index())));
+    }
+
+    @Test
+    void idleLeaderRaisesTheVersionToTheFloorOnceAfterItsFirstCommit() {
+        assertThat(entries()).hasSize(1);
+        commitAll();
+        commitAll();
+        assertThat(entries()).hasSize(2);
+        assertThat(entries().get(1).membership().commandVersion()).isEqualTo(CommandVersions.FLOOR);
+    }
+
+    @Test
+    void earlyWritesWaitForTheFloorAndKeepTheirOrder() {
+        ByteBuffer later = ByteBuffer.wrap(new byte[] {1, 98});
+        write(OLD);
+        assertThat(entries()).hasSize(1);
+        loop.turn(List.of(acknowledged(1), loop -> loop.write(later.duplicate(), 1_000, results::add)));
+        assertThat(results).isEmpty();
+        assertThat(entries().get(1).kind()).isEqualTo(LogEntry.Kind.MEMBERSHIP);
+        assertThat(entries().subList(2, 4)).map(LogEntry::command).containsExactly(OLD, later);
+    }
+
     @Test
     void newCommandVersionIsRejectedUntilEveryMemberSupportsIt() {
-        loop.turn(List.of(acknowledged(1)));
+        commitAll();
+        commitAll();
         write(NEW);
         assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, SELF, 1));
         write(OLD);
-        assertThat(entries()).hasSize(2);
+        assertThat(entries()).hasSize(3);
 
-        loop.turn(List.of(acknowledged(2)));
-        followersVersion = 2;
+        followersVersion = NEXT;
         write(NEW);
         write(NEW);
-        assertThat(entries()).hasSize(5);
-        // In front of the first one the log says what is required from there on.
-        LogEntry required = entries().get(2);
-        assertThat(required.kind()).isEqualTo(LogEntry.Kind.MEMBERSHIP);
-        assertThat(required.membership().commandVersion()).isEqualTo(2);
-        assertThat(entries().get(3).command()).isEqualTo(NEW);
-        assertThat(entries().get(4).command()).isEqualTo(NEW);
-        assertThat(loop.status().membership().commandVersion()).isEqualTo(2);
+        assertThat(entries()).hasSize(6);
+        assertThat(entries().get(3).membership().commandVersion()).isEqualTo(NEXT);
+        assertThat(entries().subList(4, 6)).map(LogEntry::command).containsExactly(NEW, NEW);
+        assertThat(loop.status().membership().commandVersion()).isEqualTo(NEXT);
     }
 
     @Test
     void commandVersionUpgradeWaitsForThePendingMembershipChange() {
-        followersVersion = 2;
+        followersVersion = NEXT;
+        commitAll();
         write(NEW);
-        assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.BUSY, SELF, 1));
-        loop.turn(List.of(acknowledged(1)));
-        write(NEW);
-        assertThat(entries()).hasSize(3);
+        assertThat(entries()).hasSize(2);
+        commitAll();
+        assertThat(results).isEmpty();
+        assertThat(entries()).hasSize(4);
     }
 
     @Test
     void serverHaltsWhenTheLogRequiresANewerCommandVersion() {
-        loop.turn(List.of(acknowledged(1)));
-        followersVersion = 2;
+        followersVersion = NEXT;
+        commitAll();
+        commitAll();
         write(NEW);
-        ownVersion = 1;
-        RaftLoop older =
-                TestLoop.of(new KvStateMachine(new MemoryState()), log, transport, new Observer() {}, SELF, FOLLOWER);
+        ownVersion = CommandVersions.NEWEST;
+        RaftLoop older = TestLoop.ofNewCluster(log, transport, SELF, FOLLOWER);
         assertThatThrownBy(() -> older.turn(List.of()))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("the cluster uses commands of version 2")
-                .hasMessageContaining("this build supports only up to version 1");
+                .hasMessageContaining("the cluster uses commands of version " + NEXT)
+                .hasMessageContaining("this build supports only up to version " + CommandVersions.NEWEST);
     }
 
     @Test
@@ -134,35 +147,5 @@ final class ProposalsTest {
                 .isEqualTo((byte) 1);
         Membership requiring = new Membership(3, "home", 2, members);
         assertThat(MembershipCodec.decode(3, MembershipCodec.encode(requiring))).isEqualTo(requiring);
-    }
-
-    private int versionAfter(Command command) {
-        loop.turn(List.of(acknowledged(log.last().index())));
-        write(CommandCodec.encode(command));
-        assertThat(entries().get(entries().size() - 1).command()).isEqualTo(CommandCodec.encode(command));
-        return loop.status().membership().commandVersion();
-    }
-
-    @Test
-    void authenticatedWriteUpgradesToCommandVersion5OnceAllMembersSupportIt() {
-        Command authenticated = new Command.Authenticated(Credential.SERVER, new LeaseCommand.Revoke(1));
-        ownVersion = 5;
-        followersVersion = 4;
-        assertThat(versionAfter(authenticated)).isEqualTo(4);
-        followersVersion = 5;
-        assertThat(versionAfter(authenticated)).isEqualTo(5);
-    }
-
-    @Test
-    void aDowngradeStaysPossibleUntilACommandNeedsVersion5() {
-        ownVersion = 5;
-        followersVersion = 5;
-        TxnOperation a = new TxnOperation.Put(Key.of("a"), ByteBuffer.allocate(0), 1);
-        TxnOperation b = new TxnOperation.Put(Key.of("b"), ByteBuffer.allocate(0), 1);
-        assertThat(versionAfter(new LeaseCommand.Grant(1_000))).isEqualTo(3);
-        assertThat(versionAfter(new Command.Txn(List.of(), List.of(a), List.of(b))))
-                .isEqualTo(3);
-        assertThat(versionAfter(new Command.Txn(List.of(), List.of(), List.of(a, b))))
-                .isEqualTo(5);
     }
 }

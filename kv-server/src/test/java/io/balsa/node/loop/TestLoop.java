@@ -1,5 +1,7 @@
 package io.balsa.node.loop;
 
+import io.balsa.kv.CommandVersions;
+import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Observer;
 import io.balsa.node.RevisionListener;
@@ -68,15 +70,49 @@ final class TestLoop {
             LongSupplier wallClock,
             TurnBudget budget,
             NodeId... voters) {
-        Raft raft = new Raft(
-                voters[0],
-                "",
-                Membership.of(voters),
-                Timeouts.LAN.toConfig(),
-                new SplittableRandom(1),
-                HardState.INITIAL,
+        Membership atFloor = new Membership(
+                0, "", CommandVersions.FLOOR, Membership.of(voters).members());
+        return of(
+                stateMachine,
                 log,
-                0);
+                voterRecorder,
+                transport,
+                revisionListener,
+                observer,
+                new RaftLoop.Clocks(nanoClock, wallClock),
+                budget,
+                voters[0],
+                atFloor);
+    }
+
+    /** Starts at the initial command version. The other loops start at the floor, so their logs have no entry for it. */
+    static RaftLoop ofNewCluster(Storage log, Transport transport, NodeId... voters) {
+        return of(
+                new KvStateMachine(new MemoryState()),
+                log,
+                VoterRecorder.NONE,
+                transport,
+                RevisionListener.NONE,
+                Observer.NONE,
+                new RaftLoop.Clocks(System::nanoTime, () -> 0),
+                TurnBudget.DEFAULT,
+                voters[0],
+                Membership.of(voters));
+    }
+
+    private static RaftLoop of(
+            KvStateMachine stateMachine,
+            Storage log,
+            VoterRecorder voterRecorder,
+            Transport transport,
+            RevisionListener revisionListener,
+            Observer observer,
+            RaftLoop.Clocks clocks,
+            TurnBudget budget,
+            NodeId self,
+            Membership membership) {
+        Raft raft = new Raft(
+                self, "", membership, Timeouts.LAN.toConfig(), new SplittableRandom(1), HardState.INITIAL, log, 0);
         return new RaftLoop(
                 raft,
                 stateMachine,
@@ -88,7 +124,7 @@ final class TestLoop {
                 transport,
                 revisionListener,
                 observer,
-                new RaftLoop.Clocks(nanoClock, wallClock),
+                clocks,
                 Timeouts.LAN,
                 budget,
                 1);

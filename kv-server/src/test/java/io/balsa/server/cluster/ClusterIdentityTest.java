@@ -63,7 +63,7 @@ final class ClusterIdentityTest {
         try (DataDirectory directory = DataDirectory.open(path, null, SELF)) {
             directory.recordVoters(latest);
             directory.storeClusterUuid(UUID, false);
-            follower(directory, latest, 5, commitIndex).maintain(peer -> "");
+            follower(directory, latest, 5, commitIndex).maintain();
         }
         try (DataDirectory directory = DataDirectory.open(path, null, SELF)) {
             directory.quarantine("a test.", Instant.EPOCH);

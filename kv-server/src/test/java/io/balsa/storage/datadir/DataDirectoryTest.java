@@ -13,6 +13,7 @@ import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.StorageContract;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,6 +45,16 @@ final class DataDirectoryTest {
         try (DataDirectory other = DataDirectory.open(parent.resolve("c"), "kon-tiki", N1)) {
             assertThat(other.id()).isNotEqualTo(id);
         }
+    }
+
+    @Test
+    void uuidThatWasStoredWithoutItsCommitFlagCountsAsUncommitted() throws IOException {
+        String stored = """
+                {"format":1,"cluster":"balsa","node":"n2","directory":"d2326abefc26b2b3daca13dbe5320f78",\
+                "clusterUuid":"fe77bdbd-06e1-3f35-9fb9-a25e96108af3","voters":"n2","former":"n1"}""";
+        assertThat(Identity.read(stored.getBytes(StandardCharsets.UTF_8), parent)
+                        .cluster())
+                .isEqualTo(new Identity.Cluster("balsa", "fe77bdbd-06e1-3f35-9fb9-a25e96108af3", false, false));
     }
 
     @Test

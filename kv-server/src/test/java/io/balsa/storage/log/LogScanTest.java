@@ -63,7 +63,7 @@ final class LogScanTest {
 
     /** Not damage: that would set the store aside. */
     @ParameterizedTest
-    @CsvSource({"1, 40, 24", "2, 48, 52", "3, 48, 44"})
+    @CsvSource({"2, 48, 52", "3, 48, 44"})
     void olderLogFormatIsRejectedAndNamed(byte format, int headBytes, int headerBytes) {
         EntryCodec codec = new EntryCodec(directory);
         ByteBuffer head = ByteBuffer.allocateDirect(headBytes).order(ByteOrder.LITTLE_ENDIAN);

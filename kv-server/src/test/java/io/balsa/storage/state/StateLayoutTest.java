@@ -7,7 +7,6 @@ import io.balsa.node.CorruptStoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 final class StateLayoutTest {
@@ -30,30 +29,12 @@ final class StateLayoutTest {
     }
 
     @Test
-    void onlyAStateWithVersion7DataIsMarkedWithFormat4() {
-        for (int dataVersion : new int[] {5, 6, 7}) {
-            ByteBuffer own = ByteBuffer.allocate(StateLayout.appliedSize());
-            tables.writeApplied(own, 17, dataVersion);
-            assertThat(own.get(StateLayout.CHECKSUM_BYTES)).isEqualTo((byte) (dataVersion == 7 ? 4 : 3));
-            assertThat(tables.readApplied(own.flip())).isEqualTo(17);
-        }
-    }
-
-    @Test
-    void olderFormatIsNotReportedAsCorruption() {
+    void stateIsWrittenInFormat4AndAChangedFormatByteIsCorruption() {
         ByteBuffer own = ByteBuffer.allocate(StateLayout.appliedSize());
-        tables.writeApplied(own, 17, 6);
-        own.flip();
-        assertThat(tables.readApplied(own)).isEqualTo(17);
-        own.put(4, (byte) 1);
+        tables.writeApplied(own, 17);
+        assertThat(own.get(StateLayout.CHECKSUM_BYTES)).isEqualTo((byte) 4);
+        assertThat(tables.readApplied(own.flip())).isEqualTo(17);
+        own.put(StateLayout.CHECKSUM_BYTES, (byte) 3);
         assertThatThrownBy(() -> tables.readApplied(own)).isInstanceOf(CorruptStoreException.class);
-        CRC32C first = new CRC32C();
-        first.update(own.slice(4, own.limit() - 4));
-        own.putInt(0, (int) first.getValue());
-        assertThatThrownBy(() -> tables.readApplied(own))
-                .isNotInstanceOf(CorruptStoreException.class)
-                .hasMessageStartingWith("data.mdb was written in format 1, but this build supports format 4")
-                .hasMessageEndingWith(
-                        "start with an empty data directory and --join to resync from the other servers.");
     }
 }

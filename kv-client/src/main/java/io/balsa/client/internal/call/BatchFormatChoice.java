@@ -55,7 +55,7 @@ final class BatchFormatChoice {
         }
     }
 
-    /** Records the status of a failed batch. An older server rejects a format with 400, and a proxy with 403 or 415. */
+    /** Records the status of a failed batch. A proxy can reject a format with 400, 403 or 415. */
     void onError(BatchFormat sent, int status) {
         if (sent == BatchFormat.BINARY && (status == 400 || status == 403 || status == 415)) {
             features.markMissing(endpoint, Feature.BINARY_BATCHES);

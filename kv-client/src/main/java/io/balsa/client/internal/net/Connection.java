@@ -32,10 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/1.1 connection that carries one exchange at a time. Confined to the event loop. */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /**
-     * The header that makes a follower forward a request to the leader. It is a header because older servers would
-     * reject an unknown query parameter.
-     */
+    /** The header that makes a follower forward a request to the leader. */
     static final String FORWARD = "Raft-Forward";
 
     private static final long RECONNECT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);

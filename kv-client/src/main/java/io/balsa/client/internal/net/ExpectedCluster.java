@@ -7,7 +7,7 @@ public interface ExpectedCluster {
     /** The request and response header with a cluster's UUID. */
     String HEADER = "Raft-Cluster";
 
-    /** The value of {@link #HEADER} from a server that serves no cluster. Older releases omit the header. */
+    /** The value of {@link #HEADER} from a server that serves no cluster. */
     String NONE = "none";
 
     /** Returns the UUID to send, or an empty string to send none. */

@@ -23,7 +23,7 @@ public enum BatchFormat {
             return json.raw("]}").toBytes();
         }
     },
-    /** Copies values without scanning or escaping them. Older servers reject it. Not used for lease renewals. */
+    /** Copies values without scanning or escaping them. Not used for lease renewals. */
     BINARY("application/vnd.balsa.batch") {
         @Override
         public byte[] encode(List<BatchEntry> entries) {

@@ -142,14 +142,9 @@ final class RolloutLock implements AutoCloseable {
         DistributedLock trial =
                 client.lock(trials + files.id()).value(host + suffix(token)).ttl(YEAR);
         Held acquired = trial.tryAcquire().orElse(null);
-        if (acquired == null) {
-            Holder earlier = trial.holder()
-                    .filter(holder -> isOwn(holder, token))
-                    .orElseThrow(() -> new IOException("another host is trying revision " + files.revision()));
-            if (earlier.ttl().compareTo(YEAR) < 0) { // A stopped pull of 0.8.0 can leave one that expires soon.
-                client.endLease(earlier.fence());
-                var unused = beginTrial(files, token);
-            }
+        if (acquired == null
+                && trial.holder().filter(holder -> isOwn(holder, token)).isEmpty()) {
+            throw new IOException("another host is trying revision " + files.revision());
         }
         return acquired;
     }

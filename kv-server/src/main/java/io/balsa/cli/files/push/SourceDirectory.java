@@ -209,7 +209,7 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
                     file + " is too large: the limit is " + (KeyService.VALUE_BYTES_MAX >> 20) + " MiB" + EXCLUDE);
         }
         limit.add(content.length);
-        files.put(key, new KeyValue(key, ByteBuffer.wrap(content), 0, 0, 0));
+        files.put(key, new KeyValue(key, ByteBuffer.wrap(content), 0, 0, 0, 0));
         return FileVisitResult.CONTINUE;
     }
 

@@ -10,7 +10,6 @@ import io.balsa.cli.files.SharedServer;
 import io.balsa.cli.support.CommandText;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
-import io.balsa.client.Holder;
 import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -136,21 +135,6 @@ final class RolloutTest extends SharedServer {
         failOnFirstHost().stop();
         server.follow(pull("second").exits(3), "lease").exits(0);
         pull("second").exits(7);
-    }
-
-    @Test
-    void failedReloadRenewsAShortTrialOf080() {
-        failOnFirstHost().stop();
-        Holder trial = server.client.locks("web/").get(0);
-        server.client.endLease(trial.fence());
-        assertThat(server.client
-                        .lock(trial.name())
-                        .value(trial.value())
-                        .ttl(Duration.ofHours(1))
-                        .tryAcquire())
-                .isPresent();
-        pull("first").exits(7);
-        assertThat(server.client.locks("web/")).extracting(Holder::ttl).containsExactly(RolloutLock.YEAR);
     }
 
     @Test
