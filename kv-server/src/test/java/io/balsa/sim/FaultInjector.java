@@ -232,7 +232,16 @@ final class FaultInjector {
             // A member that was just wiped, or is about to be quarantined, may still look healthy. A removal or
             // promotion at that point could cost the cluster its quorum permanently.
             if (change instanceof MembershipChange.Add || simulation.isIntact(process.raft.membership())) {
-                loop.change(change, revision, 200, result -> recordChange(change, result));
+                NodeId removed = change instanceof MembershipChange.Remove remove ? remove.server() : null;
+                if (removed != null) {
+                    process.requestedRemovals.add(removed);
+                }
+                loop.change(change, revision, 200, result -> {
+                    if (removed != null) {
+                        process.requestedRemovals.remove(removed);
+                    }
+                    recordChange(change, result);
+                });
                 simulation.checks.observe(
                         leader, process); // It may commit under the new membership and revert it in one turn.
             }

@@ -217,6 +217,7 @@ final class Recovery {
             simulation.setClientsPaused(
                     extended && simulation.members().stream().anyMatch(this::isBehind));
             if (simulation.scheduler.nowMicros() >= until && maxApplyLag() < lag) {
+                simulation.count("divergence detection waited for a slow member");
                 extended = true;
                 lag = maxApplyLag();
                 until += 2 * timeoutMicros + lag * REPLICATION_STEP_MICROS; // Adds time to catch up.

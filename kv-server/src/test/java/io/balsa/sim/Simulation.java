@@ -358,7 +358,16 @@ public final class Simulation {
             }
             SimulatedServer.Incarnation process = server.process();
             if (process != null) {
-                inUse.add(process.raft.membership());
+                Membership current = process.raft.membership();
+                inUse.add(current);
+                for (NodeId removed : process.requestedRemovals) {
+                    inUse.add(new Membership(
+                            0,
+                            "",
+                            current.members().stream()
+                                    .filter(member -> !member.id().equals(removed))
+                                    .toList()));
+                }
             }
         }
         return inUse.stream()
