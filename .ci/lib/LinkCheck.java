@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * Usage: {@code java LinkCheck.java ROOT}. Prints each broken link, and exits with 1 if there is any.
  */
 final class LinkCheck {
-    /** Build output, local data, and responses recorded from older releases. */
+    /** Build output, local data, and recorded responses. */
     private static final Pattern IGNORED =
-            Pattern.compile("(.*/)?(\\.git|\\.idea|target|node_modules|resources/released)|deploy/local/run|jepsen/store");
+            Pattern.compile("(.*/)?(\\.git|\\.idea|target|node_modules|resources/(released|requests))|deploy/local/run|jepsen/store");
 
     private static final Pattern FENCED_CODE = Pattern.compile("(?ms)^[ >]*(`{3,}+|~{3,}+)[^`\n]*$.*?^[ >]*\\1");
     private static final Pattern LITERAL = Pattern.compile("(?s)<!--.*?-->|(`++)(?:(?!\n\n).)*?\\1");

@@ -33,5 +33,5 @@ END
 
 k() { command kubectl "$@"; }
 
-# extract_released_chart DIRECTORY: writes the chart of release 0.2.0.
-extract_released_chart() { git -C "$DEPLOY/.." archive --prefix "$1/" 5b7b62d:deploy/helm | tar -x; }
+# extract_released_chart DIRECTORY: writes the chart of the last release.
+extract_released_chart() { git -C "$DEPLOY/.." archive --prefix "$1/" 58fbba43:deploy/helm | tar -x; }

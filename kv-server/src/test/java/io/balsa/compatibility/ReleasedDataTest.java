@@ -32,12 +32,17 @@ final class ReleasedDataTest {
     Path work;
 
     static Stream<Arguments> olderDirectories() throws IOException {
-        return Releases.older()
-                .flatMap(commit -> Stream.of(Arguments.of(commit, "stopped"), Arguments.of(commit, "killed")));
+        return Stream.concat(
+                older("stopped.zip").map(commit -> Arguments.of(commit, "stopped")),
+                older("killed.zip").map(commit -> Arguments.of(commit, "killed")));
     }
 
     static Stream<String> olderReleasesWithBackups() throws IOException {
-        return Releases.older().filter(commit -> !Releases.hasOnlyKeys(commit));
+        return older("all.backup");
+    }
+
+    private static Stream<String> older(String file) throws IOException {
+        return Releases.with(file).stream().filter(commit -> !commit.equals(Releases.NEWEST));
     }
 
     @Test
@@ -95,18 +100,19 @@ final class ReleasedDataTest {
                 .server(id, data, work.resolve("log"), "--advertise-raft=" + address.group(1));
         assertThat(missing(questions, server, false))
                 .as("at the first start")
-                .allMatch(ReleasedDataTest::isDueToUuidEntry);
+                .allMatch(ReleasedDataTest::isDueToUpgrade);
         // Now it is today's own directory, and its log has gone on.
         List<Exchange> aboutData = new ArrayList<>(questions);
         aboutData.removeIf(question -> question.requestLine().matches("GET /v1/(cluster|status)"));
-        if (!Releases.hasOnlyKeys(commit)) {
-            aboutData.addAll(Exchange.read(packed.resolveSibling(name + "-writes.http")));
+        Path writes = packed.resolveSibling(name + "-writes.http");
+        if (Files.exists(writes)) {
+            aboutData.addAll(Exchange.read(writes));
         }
         assertThat(missing(aboutData, server, true)).as("at the second start").isEmpty();
     }
 
-    /** Returns whether a difference results from the one membership entry that gives an upgraded cluster its UUID. */
-    private static boolean isDueToUuidEntry(String difference) {
+    /** Returns whether a difference results from the membership entries that raise the command version and assign a UUID. */
+    private static boolean isDueToUpgrade(String difference) {
         Matcher changed = Pattern.compile(
                         "GET /v1/(?:cluster|status): .*\\b(\\w+) was \"?(\\d+)\"? and is \"?(\\d+)\"?")
                 .matcher(difference);
@@ -115,8 +121,8 @@ final class ReleasedDataTest {
         }
         long increase = Long.parseLong(changed.group(3)) - Long.parseLong(changed.group(2));
         return switch (changed.group(1)) {
-            case "ETag", "membershipRevision" -> increase > 0;
-            case "lastLogIndex", "commitIndex", "lastApplied", "matchIndex" -> increase == 1;
+            case "ETag", "membershipRevision", "commandVersion" -> increase > 0;
+            case "lastLogIndex", "commitIndex", "lastApplied", "matchIndex" -> increase == 1 || increase == 2;
             default -> false;
         };
     }

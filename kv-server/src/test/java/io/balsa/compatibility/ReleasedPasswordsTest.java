@@ -9,7 +9,6 @@ import io.balsa.testkit.compatibility.CoordinationData;
 import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.Releases;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +26,8 @@ final class ReleasedPasswordsTest {
     @TempDir
     Path work;
 
-    static Stream<String> releases() throws IOException {
-        return Releases.all().stream().filter(Releases::hasVersion7);
+    static Stream<String> releases() {
+        return Stream.of("5b7b62d", Releases.NEWEST);
     }
 
     @ParameterizedTest

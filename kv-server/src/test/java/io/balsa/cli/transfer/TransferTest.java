@@ -12,6 +12,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.testkit.HttpProxy;
+import io.balsa.testkit.compatibility.Releases;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -333,21 +334,9 @@ final class TransferTest {
 
     @Test
     @Tag("extended")
-    void backupsOfReleasedVersionsCanBeExported() {
-        for (String release : List.of(
-                "3fc103a",
-                "b45940f",
-                "f99d68f",
-                "008a0bd",
-                "5b7b62d",
-                "fd771f8f",
-                "971c0307",
-                "c2f4f8b2",
-                "2dc84e28",
-                "684cc5bc",
-                "1909adf6",
-                "58fbba43")) {
-            String backup = "src/test/resources/released/" + release + "/all.backup";
+    void backupsOfReleasedVersionsCanBeExported() throws IOException {
+        for (String release : Releases.with("all.backup")) {
+            String backup = Releases.folder(release).resolve("all.backup").toString();
             server.load(server.balsa("export", "--backup", backup).succeeded().out())
                     .succeeded();
             assertThat(server.contents()).isNotEmpty();

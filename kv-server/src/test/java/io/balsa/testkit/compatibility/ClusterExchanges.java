@@ -23,7 +23,6 @@ public final class ClusterExchanges {
     private final List<Exchange> toFollower;
     private final List<Exchange> toLeaderless;
 
-    /** The requests must not change any data, because the recordings of all releases share one cluster. */
     public ClusterExchanges(List<Exchange> toFollower, List<Exchange> toLeaderless) {
         this.toFollower = toFollower;
         this.toLeaderless = toLeaderless;
@@ -73,7 +72,7 @@ public final class ClusterExchanges {
      * Tries to make {@code wanted} the leader, so that the responses always name the same server. Returns whether it
      * succeeded.
      */
-    private static boolean transferLeadership(ServerProcess wanted, List<ServerProcess> servers)
+    public static boolean transferLeadership(ServerProcess wanted, List<ServerProcess> servers)
             throws IOException, InterruptedException {
         Exchange transfer = Exchange.of("POST /v1/cluster/leader", "{\"target\":\"" + wanted.id() + "\"}");
         for (ServerProcess server : servers) {
@@ -84,7 +83,8 @@ public final class ClusterExchanges {
         return false;
     }
 
-    private static List<ServerProcess> cluster(Build build, Path work) throws IOException {
+    /** Configures the servers n1 to n3 on free ports, with their data directories in {@code work}. */
+    public static List<ServerProcess> cluster(Build build, Path work) throws IOException {
         List<Integer> raftPorts = new ArrayList<>();
         for (int i = 0; i < IDS.size(); i++) {
             raftPorts.add(Ports.free());

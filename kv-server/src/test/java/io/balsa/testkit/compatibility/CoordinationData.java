@@ -16,91 +16,55 @@ public final class CoordinationData {
     /** The etcd request body that creates the user with a password, and that logs in. */
     public static final String LOGIN = "{\"name\":\"system:etcd\",\"password\":\"secret\"}";
 
-    private final boolean isSupported;
-    private final boolean hasVersion5;
-    private final boolean hasVersion6;
-    private final boolean hasVersion7;
-    private final boolean hasVersion8;
-    private final boolean hasVersion9;
-    private final boolean hasVersion10;
     private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
     private final List<Exchange> retries = new ArrayList<>();
     private String operatorToken = "";
 
-    /** For a release that has only keys, this object writes nothing. */
-    public CoordinationData(Build released) throws IOException {
-        this.isSupported = !Releases.hasOnlyKeys(released.name());
-        this.hasVersion5 = Releases.hasVersion5(released.name());
-        this.hasVersion6 = Releases.hasVersion6(released.name());
-        this.hasVersion7 = Releases.hasVersion7(released.name());
-        this.hasVersion8 = Releases.hasVersion8(released.name());
-        this.hasVersion9 = Releases.hasVersion9(released.name());
-        this.hasVersion10 = Releases.hasVersion10(released.name());
+    public CoordinationData() throws IOException {
         this.etcdPort = Ports.free();
     }
 
     /** Returns the options, extended by what {@link #writeEtcdLease} needs. */
     public String[] withEtcdPort(String... options) {
-        return hasVersion6
-                ? Stream.concat(Stream.of(options), Stream.of("--etcd-port=" + etcdPort))
-                        .toArray(String[]::new)
-                : options;
+        return Stream.concat(Stream.of(options), Stream.of("--etcd-port=" + etcdPort))
+                .toArray(String[]::new);
     }
 
     /** Writes the key {@code etcd} with a lease of the etcd port, which also turns history on. */
     public void writeEtcdLease() throws IOException, InterruptedException {
-        if (hasVersion6) {
-            URI port = URI.create("http://127.0.0.1:" + etcdPort);
-            Exchange.of("POST /v3/lease/grant", "{\"TTL\":3600,\"ID\":4711}").succeedAt(port);
-            Exchange.of("POST /v3/kv/put", "{\"key\":\"ZXRjZA==\",\"value\":\"eA==\",\"lease\":4711}")
-                    .succeedAt(port);
-            reads.add(Exchange.of("GET /v1/kv/etcd", ""));
-        }
+        URI port = URI.create("http://127.0.0.1:" + etcdPort);
+        Exchange.of("POST /v3/lease/grant", "{\"TTL\":3600,\"ID\":4711}").succeedAt(port);
+        Exchange.of("POST /v3/kv/put", "{\"key\":\"ZXRjZA==\",\"value\":\"eA==\",\"lease\":4711}")
+                .succeedAt(port);
+        reads.add(Exchange.of("GET /v1/kv/etcd", ""));
     }
 
     /** Creates the user of {@link #LOGIN} through the etcd port. */
     public void writePassword() throws IOException, InterruptedException {
-        if (hasVersion7) {
-            Exchange.of("POST /v3/auth/user/add", LOGIN).succeedAt(URI.create("http://127.0.0.1:" + etcdPort));
-            reads.add(Exchange.of("GET /v1/users/system:etcd/tokens", ""));
-        }
+        Exchange.of("POST /v3/auth/user/add", LOGIN).succeedAt(URI.create("http://127.0.0.1:" + etcdPort));
+        reads.add(Exchange.of("GET /v1/users/system:etcd/tokens", ""));
     }
 
     /** Writes one object of each kind, named after {@code name}. */
     public void write(ServerProcess server, String name) throws IOException, InterruptedException {
-        if (isSupported) {
-            transaction(server, name);
-            lease(server, name);
-            lock(server, name);
-            user(server, name);
-        }
-        if (hasVersion5) {
-            backupUser(server, name + "-backup");
-        }
-        if (hasVersion6) {
-            history(server, name);
-        }
-        if (hasVersion7) {
-            longKeyWithLargeValues(server, name);
-            String role = "/v1/roles/" + name + "-exact";
-            Exchange.of("PUT " + role, "{\"grants\":[{\"key\":\"one\",\"rights\":[\"read\"]}]}")
-                    .succeedAt(server);
-            reads.add(Exchange.of("GET " + role, ""));
-        }
-        if (hasVersion8) {
-            String revision =
-                    Exchange.of("GET /v1/history", "").succeedAt(server).field("revision");
-            Exchange.of("POST /v1/history/advance", "{\"revision\":" + (Long.parseLong(revision) + 1_000) + "}")
-                    .succeedAt(server);
-        }
-        if (hasVersion9) {
-            writeSessions(server, name);
-        }
-        if (hasVersion10) {
-            stepDown(server, name + "-moved");
-        }
+        transaction(server, name);
+        lease(server, name);
+        lock(server, name);
+        user(server, name);
+        backupUser(server, name + "-backup");
+        history(server, name);
+        longKeyWithLargeValues(server, name);
+        String role = "/v1/roles/" + name + "-exact";
+        Exchange.of("PUT " + role, "{\"grants\":[{\"key\":\"one\",\"rights\":[\"read\"]}]}")
+                .succeedAt(server);
+        reads.add(Exchange.of("GET " + role, ""));
+        String revision = Exchange.of("GET /v1/history", "").succeedAt(server).field("revision");
+        Exchange.of("POST /v1/history/advance", "{\"revision\":" + (Long.parseLong(revision) + 1_000) + "}")
+                .succeedAt(server);
+        writeSessions(server, name);
+        stepDown(server, name + "-moved");
     }
 
     /** Leaves a lock with an earlier holder in its history, a holder that was asked to step down, and a waiter. */
@@ -234,48 +198,44 @@ public final class CoordinationData {
 
     /** Enables authentication; call it after the last {@link #write}. */
     public void enableAuthentication(ServerProcess server) throws IOException, InterruptedException {
-        if (isSupported) {
-            operatorToken = Exchange.of("PUT /v1/access", "{\"enabled\":true}")
-                    .succeedAt(server)
-                    .field("token");
-            Exchange authenticated = Exchange.of("PUT /v1/kv/authenticated", "x", "Idempotency-Key: authenticated")
-                    .withToken(operatorToken);
-            authenticated.succeedAt(server);
-            reads.add(authenticated);
-        }
+        operatorToken = Exchange.of("PUT /v1/access", "{\"enabled\":true}")
+                .succeedAt(server)
+                .field("token");
+        Exchange authenticated = Exchange.of("PUT /v1/kv/authenticated", "x", "Idempotency-Key: authenticated")
+                .withToken(operatorToken);
+        authenticated.succeedAt(server);
+        reads.add(authenticated);
     }
 
-    /** Replaces the user {@code operator} with {@code root} while authentication is on. Backups then have format 4. */
+    /** Replaces the user {@code operator} with {@code root} while authentication is on. */
     public void replaceOperator(ServerProcess server) throws IOException, InterruptedException {
-        if (hasVersion8) {
-            URI port = URI.create("http://127.0.0.1:" + etcdPort);
-            Exchange.of("POST /v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}")
-                    .withToken(operatorToken)
-                    .succeedAt(port);
-            Exchange.of("POST /v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}")
-                    .withToken(operatorToken)
-                    .succeedAt(port);
-            operatorToken = Exchange.of("POST /v1/users/root/tokens", "")
-                    .withToken(operatorToken)
-                    .succeedAt(server)
-                    .field("token");
-            String tokens = Exchange.of("GET /v1/users/operator/tokens", "")
-                    .withToken(operatorToken)
-                    .succeedAt(server)
-                    .responseBody();
-            Exchange.of("DELETE /v1/tokens/" + tokens.replaceFirst("(?s).*\"id\":\"([^\"]+).*", "$1"), "")
-                    .withToken(operatorToken)
-                    .succeedAt(server);
-            Exchange.of("POST /v3/auth/user/delete", "{\"name\":\"operator\"}")
-                    .withToken(operatorToken)
-                    .succeedAt(port);
-            reads.add(Exchange.of("GET /v1/users/operator", ""));
-        }
+        URI port = URI.create("http://127.0.0.1:" + etcdPort);
+        Exchange.of("POST /v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}")
+                .withToken(operatorToken)
+                .succeedAt(port);
+        Exchange.of("POST /v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}")
+                .withToken(operatorToken)
+                .succeedAt(port);
+        operatorToken = Exchange.of("POST /v1/users/root/tokens", "")
+                .withToken(operatorToken)
+                .succeedAt(server)
+                .field("token");
+        String tokens = Exchange.of("GET /v1/users/operator/tokens", "")
+                .withToken(operatorToken)
+                .succeedAt(server)
+                .responseBody();
+        Exchange.of("DELETE /v1/tokens/" + tokens.replaceFirst("(?s).*\"id\":\"([^\"]+).*", "$1"), "")
+                .withToken(operatorToken)
+                .succeedAt(server);
+        Exchange.of("POST /v3/auth/user/delete", "{\"name\":\"operator\"}")
+                .withToken(operatorToken)
+                .succeedAt(port);
+        reads.add(Exchange.of("GET /v1/users/operator", ""));
     }
 
     /** Adds a check that retrying an unauthenticated write with its idempotency key or write ID does not apply it again. */
     public void retry(Exchange write) {
-        (isSupported ? retries : reads).add(write);
+        retries.add(write);
     }
 
     public String operatorToken() {
@@ -290,16 +250,13 @@ public final class CoordinationData {
     /** Returns the checks that change the data, such as passing a lock to its first waiter. */
     public List<Exchange> writes() {
         List<Exchange> all = new ArrayList<>(asOperator(writes.stream()));
-        if (isSupported) {
-            // A retry must come from the same user as the first attempt, and those had none.
-            all.add(Exchange.of("PUT /v1/access", "{\"enabled\":false}").withToken(operatorToken));
-            all.addAll(retries);
-        }
+        // A retry must come from the same user as the first attempt, and those had none.
+        all.add(Exchange.of("PUT /v1/access", "{\"enabled\":false}").withToken(operatorToken));
+        all.addAll(retries);
         return all;
     }
 
     private List<Exchange> asOperator(Stream<Exchange> requests) {
-        return requests.map(request -> isSupported ? request.withToken(operatorToken) : request)
-                .toList();
+        return requests.map(request -> request.withToken(operatorToken)).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.testkit.compatibility;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.process.Ports;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
@@ -33,15 +34,44 @@ public final class FullDiskCheck implements AutoCloseable {
         return run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());
     }
 
+    /** Upgrades a server at command version 1 whose disk is full, although that adds a log entry. */
+    public static void upgradeFrom(Build released, Build current, Path work) throws IOException, InterruptedException {
+        try (FullDiskCheck check = mounted(work)) {
+            ServerProcess old = check.start(released);
+            int keys = check.fill(old, false);
+            check.awaitCommandVersion(old, CommandVersions.INITIAL);
+            old.kill();
+            ServerProcess server = check.start(current);
+            check.awaitCommandVersion(server, CommandVersions.FLOOR);
+            check.verify(server, 0, keys);
+            check.delete(server, keys / 4, keys);
+            check.awaitWrites(server);
+            check.fillAgain(server);
+            check.verify(server, 0, keys / 4);
+            server.kill();
+        }
+    }
+
+    private static FullDiskCheck mounted(Path work) throws IOException {
+        FullDiskCheck check = new FullDiskCheck(work);
+        if (!check.mount()) {
+            throw new AssertionError("cannot mount a tmpfs; this check requires root");
+        }
+        return check;
+    }
+
+    private void awaitCommandVersion(ServerProcess server, int version) throws IOException, InterruptedException {
+        Build.await(
+                "command version " + version,
+                () -> String.valueOf(version).equals(http.status(server.http()).get("commandVersion")));
+    }
+
     /**
      * Lets a release block its own checkpoints by deleting keys, and requires the current build to recover that data
      * directory.
      */
     public static void recoverFrom(Build released, Build current, Path work) throws IOException, InterruptedException {
-        try (FullDiskCheck check = new FullDiskCheck(work)) {
-            if (!check.mount()) {
-                throw new AssertionError("cannot mount a tmpfs; this check requires root");
-            }
+        try (FullDiskCheck check = mounted(work)) {
             ServerProcess old = check.start(released);
             check.fill(old, true);
             int deleted = 0;

@@ -2,7 +2,6 @@ package io.balsa.testkit.compatibility;
 
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +13,6 @@ public final class HistoryCheck {
 
     private HistoryCheck() {}
 
-    /** Returns a violation if history can be turned on although a member runs a release without it. */
-    public static List<String> checkEnableIsRejected(ServerProcess server) throws IOException, InterruptedException {
-        return ENABLE.sendTo(server).status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
-    }
-
     public static Path backup(ServerProcess server, Build current, Path work) throws IOException, InterruptedException {
         Path backup = work.resolve("history.backup");
         current.run(
@@ -28,30 +22,6 @@ public final class HistoryCheck {
                 "--endpoints",
                 server.http().toString());
         return backup;
-    }
-
-    /** Returns a violation unless the released build rejects the server's backup because of its format. */
-    public static List<String> checkBackupIsRejected(
-            ServerProcess server, Build released, Build current, Path work, int format)
-            throws IOException, InterruptedException {
-        Path backup = backup(server, current, work);
-        try {
-            released.restore(backup, work);
-            return List.of(released.name() + " restored a backup with history");
-        } catch (AssertionError refused) {
-            String message = String.valueOf(refused.getMessage());
-            return message.contains("format " + format) ? List.of() : List.of(message);
-        }
-    }
-
-    /** Stops the upgraded server, and returns a violation unless the released one rejects its state for this reason. */
-    public static List<String> checkStateIsRejected(
-            ServerProcess upgraded, ServerProcess released, Path log, String reason)
-            throws IOException, InterruptedException {
-        upgraded.terminate();
-        released.start();
-        Build.await(released + " exits", () -> !released.isAlive());
-        return Files.readString(log).contains(reason) ? List.of() : List.of(released + " did not log: " + reason);
     }
 
     /** Returns the violations found on any of the servers. */

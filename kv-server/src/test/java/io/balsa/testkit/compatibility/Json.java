@@ -27,6 +27,7 @@ public final class Json {
      * checked.
      */
     private static final Set<String> UNSTABLE_FIELDS = Set.of(
+            "commitMillis",
             "detail",
             "title",
             "explanation",

@@ -26,33 +26,38 @@ public final class Compatibility {
         if (arguments[0].equals("record")) {
             record(released, work, Releases.folder(commit));
         } else if (arguments[0].equals("full-disk")) {
+            FullDiskCheck.upgradeFrom(released, current, work);
+            System.out.println("the server was upgraded on a full disk, and deletes freed it");
+        } else if (arguments[0].equals("blocked-disk")) {
             FullDiskCheck.recoverFrom(released, current, work);
             System.out.println("the full data directory was recovered");
         } else {
-            upgrade(released, current, work);
-            if (Releases.hasVersion6(commit) && !Releases.hasVersion7(commit)) {
-                EtcdUsersCheck.run(released, Path.of(arguments[2]), current, work);
-                System.out.println(
-                        "passwords waited for the last server, and released clients kept a grant on one key");
-            }
+            upgrade(released, current, work.resolve("plain"), true);
+            upgrade(released, current, work.resolve("used"), false);
         }
     }
 
     private static void record(Build released, Path work, Path folder) throws IOException, InterruptedException {
         Recorder recorder = new Recorder(released, Files.createDirectories(work));
-        recorder.recordExchanges(folder.resolve("exchanges.http"));
-        recorder.recordClusterExchanges(folder);
-        recorder.recordStopped(folder);
-        recorder.recordKilled(folder);
-        if (!Releases.hasOnlyKeys(released.name())) {
+        for (String scenario : Releases.SCENARIOS) {
+            recorder.recordExchanges(Releases.REQUESTS.resolve(scenario));
+        }
+        recorder.recordClusterExchanges(Releases.REQUESTS);
+        if (Files.notExists(folder)) {
+            recorder.recordStopped(folder);
+            recorder.recordKilled(folder);
             recorder.recordBackup(folder);
+        }
+        if (Files.notExists(folder.resolve("cluster.http"))) {
+            ClusterRecorder.record(released, Files.createDirectories(work.resolve("unequal")), folder);
         }
     }
 
-    private static void upgrade(Build released, Build current, Path work) throws IOException, InterruptedException {
+    private static void upgrade(Build released, Build current, Path work, boolean isPlain)
+            throws IOException, InterruptedException {
         List<String> violations;
         try (RollingUpgrade upgrade = new RollingUpgrade(released, current, Files.createDirectories(work))) {
-            violations = upgrade.run();
+            violations = upgrade.run(isPlain);
         }
         violations.stream().limit(20).forEach(System.out::println);
         if (!violations.isEmpty()) {

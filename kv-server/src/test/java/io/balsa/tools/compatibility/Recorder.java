@@ -33,12 +33,12 @@ final class Recorder {
     /** Sends the requests in {@code file}, and rewrites the file with the responses. */
     void recordExchanges(Path file) throws IOException, InterruptedException {
         List<Exchange> requests = Exchange.read(file);
-        Exchange.write(common(responsesOfNewServer(requests, "a"), responsesOfNewServer(requests, "b")), file);
+        Exchange.write(common(responsesOfNewServer(requests), responsesOfNewServer(requests)), file);
     }
 
-    private List<Exchange> responsesOfNewServer(List<Exchange> requests, String name)
-            throws IOException, InterruptedException {
-        return responses(released.server("n1", work.resolve(name), work.resolve(name + ".log")), requests);
+    private List<Exchange> responsesOfNewServer(List<Exchange> requests) throws IOException, InterruptedException {
+        return responses(
+                released.server("n1", Files.createTempDirectory(work, "new"), work.resolve("new.log")), requests);
     }
 
     private static List<Exchange> common(List<Exchange> one, List<Exchange> other) {
@@ -65,7 +65,7 @@ final class Recorder {
     /** Records the data directory of a server that was shut down cleanly after writes and two membership changes. */
     void recordStopped(Path folder) throws IOException, InterruptedException {
         Path data = work.resolve("stopped");
-        CoordinationData coordination = new CoordinationData(released);
+        CoordinationData coordination = new CoordinationData();
         ServerProcess server = founder(data, work.resolve("stopped.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(server);
         coordination.writeEtcdLease();
@@ -86,7 +86,7 @@ final class Recorder {
 
     /** Records the data directory of a server that joined from a snapshot, became the only member and was killed. */
     void recordKilled(Path folder) throws IOException, InterruptedException {
-        CoordinationData coordination = new CoordinationData(released);
+        CoordinationData coordination = new CoordinationData();
         ServerProcess first =
                 founder(work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(first);
@@ -113,7 +113,7 @@ final class Recorder {
 
     /** Records a backup, and the responses of a server that the same release restored from it. */
     void recordBackup(Path folder) throws IOException, InterruptedException {
-        CoordinationData coordination = new CoordinationData(released);
+        CoordinationData coordination = new CoordinationData();
         ServerProcess server =
                 released.server("n1", work.resolve("source"), work.resolve("source.log"), coordination.withEtcdPort());
         Build.start(server);
@@ -134,9 +134,7 @@ final class Recorder {
         server.terminate();
         List<Exchange> requests = new ArrayList<>(coordination.readsAfter(List.of(Exchange.of("GET /v1/kv", ""))));
         requests.addAll(coordination.writes());
-        String[] options = Releases.hasVersion5(released.name())
-                ? new String[] {"--min-revision=" + Releases.RESTORED_REVISION}
-                : new String[0];
+        String options = "--min-revision=" + Releases.RESTORED_REVISION;
         List<Exchange> one = responses(released.restore(backup, work, options), requests);
         List<Exchange> other = responses(released.restore(backup, work, options), requests);
         Exchange.write(common(one, other), folder.resolve("restored.http"));
@@ -247,9 +245,7 @@ final class Recorder {
         List<Exchange> recorded =
                 common(responsesFrom(packed, id, address, requests), responsesFrom(packed, id, address, requests));
         Exchange.write(recorded.subList(0, reads), Path.of(file + ".http"));
-        if (recorded.size() > reads) {
-            Exchange.write(recorded.subList(reads, recorded.size()), Path.of(file + "-writes.http"));
-        }
+        Exchange.write(recorded.subList(reads, recorded.size()), Path.of(file + "-writes.http"));
     }
 
     private List<Exchange> responsesFrom(Path packed, String id, String address, List<Exchange> queries)

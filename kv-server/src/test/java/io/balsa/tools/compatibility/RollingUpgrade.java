@@ -1,13 +1,14 @@
 package io.balsa.tools.compatibility;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.process.Ports;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.compatibility.ClusterExchanges;
 import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.HistoryCheck;
-import io.balsa.testkit.compatibility.Releases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Upgrades three servers from a release to the current build under load. A rolling restart without an upgrade first
- * measures the baseline write gap. One server is temporarily downgraded, and one server of each build is wiped, so that
+ * measures the baseline write gap. Two servers temporarily return to the release, and one server of each build is wiped, so that
  * it needs a snapshot in the mixed cluster.
  *
- * <p>If the release has leases and locks, one of each is held throughout. History is enabled at the end, or is enabled
- * and full from the start if the release supports it.
+ * <p>A plain run uses only puts, so the cluster is at command version 1 until the current build leads. The other run
+ * holds a lease and a lock throughout, and has a full history from the start.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -77,7 +78,7 @@ final class RollingUpgrade implements AutoCloseable {
     private record Step(String id, Build build, boolean isWiped) {}
 
     /** Runs the upgrade, and returns the violations. */
-    List<String> run() throws IOException, InterruptedException {
+    List<String> run(boolean isPlain) throws IOException, InterruptedException {
         for (String id : IDS) {
             server(released, id).start();
             running.put(id, server(released, id));
@@ -86,32 +87,36 @@ final class RollingUpgrade implements AutoCloseable {
             awaitCaughtUp(id);
         }
         List<String> violations = new ArrayList<>();
-        HeldLock held = Releases.hasOnlyKeys(released.name()) ? null : new HeldLock(List.copyOf(running.values()));
+        HeldLock held = isPlain ? null : new HeldLock(List.copyOf(running.values()));
         Build.compactLogs(List.copyOf(running.values()));
-        LargeHistory history = Releases.hasVersion6(released.name()) ? new LargeHistory(server(released, "n1")) : null;
+        LargeHistory history = isPlain ? null : new LargeHistory(server(released, "n1"));
         violations.addAll(writeAndReplay(history));
         try (Load load = Load.start(List.copyOf(running.values()))) {
             for (String id : IDS) {
                 replace(id, released, false, load);
             }
+            replace("n1", current, true, load);
+            if (isPlain && commandVersion() != CommandVersions.INITIAL) {
+                violations.add("the upgrade did not begin at command version 1");
+            }
+            List<ServerProcess> mixed = List.copyOf(running.values());
+            Build.await("n1 leads", () -> ClusterExchanges.transferLeadership(server(current, "n1"), mixed));
+            Build.await("n1 raises the command version", () -> commandVersion() == CommandVersions.FLOOR);
             List<Step> steps = List.of(
-                    new Step("n1", current, true),
                     new Step("n2", current, false),
                     new Step("n2", released, true),
                     new Step("n2", current, false),
-                    new Step("n3", current, false));
+                    new Step("n3", current, false),
+                    new Step("n1", released, false),
+                    new Step("n1", current, false));
             for (Step step : steps) {
-                if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
-                    violations.addAll(HistoryCheck.checkEnableIsRejected(server(current, "n1")));
-                }
-                violations.addAll(SessionsCheck.write(running.values(), true, hasSessions()));
                 replace(step.id(), step.build(), step.isWiped(), load);
                 if (held != null) {
                     held.verify();
                 }
                 violations.addAll(writeAndReplay(history));
             }
-            violations.addAll(turnHistoryOn(history, load));
+            violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
             violations.addAll(writeAndReplay(history));
             if (history != null) {
                 // History now omits large values. One server gets such changes in a snapshot, and must replay them.
@@ -142,59 +147,12 @@ final class RollingUpgrade implements AutoCloseable {
             }
             System.out.println(load.acknowledged() + " writes were acknowledged");
         }
-        violations.addAll(Releases.hasVersion7(released.name()) ? checkDowngrade() : checkDowngradeIsRejected(history));
-        return violations;
-    }
-
-    /** Turns history on, after checking that the upgrade alone has not ruled out a downgrade. */
-    private List<String> turnHistoryOn(@Nullable LargeHistory history, Load load)
-            throws IOException, InterruptedException {
-        List<String> violations = new ArrayList<>();
-        if (Releases.hasVersion7(released.name())) {
-            violations.addAll(SessionsCheck.write(running.values(), false, hasSessions()));
-            replace("n1", released, false, load);
-            violations.addAll(writeAndReplay(history));
-            replace("n1", current, false, load);
-        }
-        violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
-        return violations;
-    }
-
-    /** Checks that the release restores a backup of the upgraded cluster, and cannot rejoin it once a newer command is used. */
-    private List<String> checkDowngrade() throws IOException, InterruptedException {
-        List<String> violations = new ArrayList<>(SessionsCheck.write(running.values(), true, true));
-        if (hasSessions()) {
-            violations.addAll(StepDownCheck.run(server(current, "n1"), released, current, work));
-        }
         released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
-        if (!Releases.hasVersion10(released.name())) {
-            violations.addAll(checkStateIsRejected("uses commands of version " + (hasSessions() ? 10 : 9)));
-        }
         return violations;
     }
 
-    private boolean hasSessions() {
-        return Releases.hasVersion9(released.name());
-    }
-
-    private List<String> checkStateIsRejected(String reason) throws IOException, InterruptedException {
-        running.put("n1", server(released, "n1"));
-        return HistoryCheck.checkStateIsRejected(
-                server(current, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
-    }
-
-    private List<String> checkDowngradeIsRejected(@Nullable LargeHistory history)
-            throws IOException, InterruptedException {
-        List<String> violations = new ArrayList<>();
-        if (!Releases.hasOnlyKeys(released.name())) {
-            int format = history == null ? 2 : 3;
-            violations.addAll(
-                    HistoryCheck.checkBackupIsRejected(server(current, "n1"), released, current, work, format));
-        }
-        if (history != null) {
-            violations.addAll(checkStateIsRejected("was written in format 4"));
-        }
-        return violations;
+    private int commandVersion() {
+        return Integer.parseInt(http.status(server(current, "n1").http()).getOrDefault("commandVersion", "0"));
     }
 
     private List<String> writeAndReplay(@Nullable LargeHistory history) throws IOException, InterruptedException {
