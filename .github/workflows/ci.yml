@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The upgrade tests build earlier releases.
+          fetch-depth: 0 # The upgrade tests build the last release.
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -80,8 +80,8 @@
 
 (def ^:private nginx-control
   "The control for duplicate writes: when a server dies, nginx retries a PUT at another server, so the write can be applied
-  twice. This control needs no patch, because the register workload sends PUT requests without idempotency keys. Version
-  0.5.0 of the Java client also omits these keys. Slow links keep more requests in flight when a server is killed."
+  twice. This control needs no patch, because the register workload sends PUT requests without idempotency keys.
+  Slow links keep more requests in flight when a server is killed."
   ["nginx repeats an unprotected PUT" "register" [:kill :slow]
    {:unpatched? true, :via "nginx", :nginx-directives "proxy_set_header Raft-Forward true;", :rate 1000}])
 
