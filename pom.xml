@@ -69,6 +69,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
     <!-- The first stable version: the published POMs require it, and Gradle would raise an application's to a later one. -->
     <jspecify.version>1.0.0</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -226,6 +227,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

@@ -88,6 +88,10 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <!-- The plain jar, which other modules compile against; kv-server.jar is the executable one. -->

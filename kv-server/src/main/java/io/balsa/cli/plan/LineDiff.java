@@ -1,15 +1,23 @@
 package io.balsa.cli.plan;
 
+import com.github.difflib.algorithm.Change;
+import com.github.difflib.algorithm.DiffAlgorithmListener;
+import com.github.difflib.algorithm.myers.MyersDiff;
+import com.github.difflib.patch.DeltaType;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 
-/** Compares two texts line by line, using their longest common subsequence. */
+/** Compares two texts line by line. */
 final class LineDiff {
     /**
-     * Limits the size of the longest-common-subsequence table. A changed region that needs a larger one is reported as
-     * completely replaced.
+     * Limits the number of lines times the number of changes, to which the time of Myers' algorithm is proportional. A
+     * changed region that needs more is reported as completely replaced.
      */
-    private static final long TABLE_CELLS_MAX = 4_000_000;
+    private static final long STEPS_MAX = 32_000_000;
 
     private static final int CONTEXT_LINES = 2;
 
@@ -62,36 +70,44 @@ final class LineDiff {
     }
 
     private static void addMiddle(List<Line> lines, List<String> before, List<String> after) {
-        int i = 0;
-        int j = 0;
-        if (!before.isEmpty() && !after.isEmpty() && (long) before.size() * after.size() <= TABLE_CELLS_MAX) {
-            int[][] common = commonLengths(before, after);
-            while (i < before.size() && j < after.size()) {
-                if (before.get(i).equals(after.get(j))) {
-                    lines.add(new Line(' ', before.get(i++)));
-                    j++;
-                } else if (common[i + 1][j] >= common[i][j + 1]) {
-                    lines.add(new Line('-', before.get(i++)));
-                } else {
-                    lines.add(new Line('+', after.get(j++)));
-                }
-            }
+        int at = 0;
+        for (Change change : changes(before, after)) {
+            add(lines, ' ', before.subList(at, change.startOriginal));
+            add(lines, '-', before.subList(change.startOriginal, change.endOriginal));
+            add(lines, '+', after.subList(change.startRevised, change.endRevised));
+            at = change.endOriginal;
         }
-        add(lines, '-', before.subList(i, before.size()));
-        add(lines, '+', after.subList(j, after.size()));
+        add(lines, ' ', before.subList(at, before.size()));
     }
 
-    /** Element {@code [i][j]} is the length of the longest common subsequence of the suffixes from i and from j. */
-    private static int[][] commonLengths(List<String> before, List<String> after) {
-        int[][] common = new int[before.size() + 1][after.size() + 1];
-        for (int i = before.size() - 1; i >= 0; i--) {
-            for (int j = after.size() - 1; j >= 0; j--) {
-                common[i][j] = before.get(i).equals(after.get(j))
-                        ? common[i + 1][j + 1] + 1
-                        : Math.max(common[i + 1][j], common[i][j + 1]);
+    private static List<Change> changes(List<String> before, List<String> after) {
+        List<Change> replaced = List.of(new Change(DeltaType.CHANGE, 0, before.size(), 0, after.size()));
+        if (Collections.disjoint(new HashSet<>(before), after)) {
+            return replaced;
+        }
+        try {
+            return new MyersDiff<String>()
+                    .computeDiff(before, after, new StepLimit()).stream()
+                            .sorted(Comparator.comparingInt(change -> change.startOriginal))
+                            .toList();
+        } catch (CancellationException tooDifferent) {
+            return replaced;
+        }
+    }
+
+    private static final class StepLimit implements DiffAlgorithmListener {
+        @Override
+        public void diffStart() {}
+
+        @Override
+        public void diffStep(int changes, int lines) {
+            if ((long) changes * lines > STEPS_MAX) {
+                throw new CancellationException();
             }
         }
-        return common;
+
+        @Override
+        public void diffEnd() {}
     }
 
     private static void add(List<Line> lines, char mark, List<String> texts) {

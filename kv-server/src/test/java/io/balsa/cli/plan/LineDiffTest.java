@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.plan.LineDiff.Line;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A diff contains both texts, and abridging it hides only unchanged lines. */
 final class LineDiffTest {
@@ -57,10 +59,24 @@ final class LineDiffTest {
                 .containsExactly(new Line('-', "a"), new Line('+', "d"));
     }
 
+    private static List<String> numbered(int count, IntFunction<String> line) {
+        return IntStream.range(0, count).mapToObj(line).toList();
+    }
+
     @Test
-    void diffOfHugeTextsDoesNotNeedQuadraticMemory() {
-        check(
-                IntStream.range(0, 100_000).mapToObj(i -> "a" + i).toList(),
-                IntStream.range(0, 100_000).mapToObj(i -> "b" + i).toList());
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void diffOfHugeTextsDoesNotTakeQuadraticTime() {
+        List<String> before = numbered(300_000, i -> "a" + i);
+        check(before, numbered(300_000, i -> "b" + i));
+        check(before, numbered(300_000, i -> "a" + (300_000 - i)));
+        check(before, List.of("a7"));
+    }
+
+    @Test
+    void distantChangesInALargeTextAreShownAlone() {
+        List<String> before = numbered(100_000, i -> "a" + i);
+        List<String> after = numbered(100_000, i -> (i % 10_000 == 0 ? "b" : "a") + i);
+        assertThat(changes(LineDiff.compare(before, after))).hasSize(20);
+        assertThat(changes(LineDiff.compare(before, before.subList(0, 50_000)))).hasSize(50_000);
     }
 }
