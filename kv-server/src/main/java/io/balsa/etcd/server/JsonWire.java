@@ -2,18 +2,24 @@ package io.balsa.etcd.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.balsa.etcd.proto.HealthResponse;
 import io.balsa.etcd.proto.TextResponse;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class JsonWire implements Wire {
     private static final long HTTP2_INTERNAL_ERROR = 2;
     private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/json");
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     private final HttpServerResponse response;
     private final boolean streams;
@@ -54,9 +62,9 @@ final class JsonWire implements Wire {
         if (message instanceof HealthResponse health && !Boolean.parseBoolean(health.getHealth())) {
             response.setStatusCode(StatusCode.UNAVAILABLE.httpStatus); // Load balancers look only at the status.
         }
-        JsonPrinter.writeText(streams ? "{\"result\":" : "", out);
-        JsonPrinter.write(message, out);
-        JsonPrinter.writeText(streams ? "}\n" : "", out);
+        out.writeCharSequence(streams ? "{\"result\":" : "", StandardCharsets.UTF_8);
+        print(message, out);
+        out.writeCharSequence(streams ? "}\n" : "", StandardCharsets.UTF_8);
         if (!streams) {
             response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(out.readableBytes()));
         }
@@ -67,7 +75,7 @@ final class JsonWire implements Wire {
         if (!response.headWritten()) {
             response.setChunked(true);
         }
-        String fields = JsonPrinter.fieldsOf(head);
+        String fields = fieldsOf(head);
         out.writeCharSequence(
                 (streams ? "{\"result\":{" : "{") + fields + (fields.isEmpty() ? "\"" : ",\"") + field.getName()
                         + "\":[",
@@ -79,14 +87,33 @@ final class JsonWire implements Wire {
         if (!first) {
             out.writeByte(',');
         }
-        JsonPrinter.write(element, out);
+        print(element, out);
     }
 
     @Override
     public void endList(Message tail, ByteBuf out) {
-        String fields = JsonPrinter.fieldsOf(tail);
+        String fields = fieldsOf(tail);
         out.writeCharSequence(
                 (fields.isEmpty() ? "]" : "],") + fields + (streams ? "}}\n" : "}"), StandardCharsets.UTF_8);
+    }
+
+    /** Prints straight into the buffer, because a large message as a string would be outside every memory budget. */
+    private static void print(Message message, ByteBuf out) {
+        try (Writer text = new OutputStreamWriter(new ByteBufOutputStream(out), StandardCharsets.UTF_8)) {
+            PRINTER.appendTo(message, text);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /** Returns a message's JSON object without its braces. */
+    private static String fieldsOf(Message message) {
+        try {
+            String object = PRINTER.print(message);
+            return object.substring(1, object.length() - 1);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     @Override
