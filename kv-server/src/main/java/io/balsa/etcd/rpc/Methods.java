@@ -9,12 +9,16 @@ import static io.balsa.etcd.rpc.Method.Kind.PROBE;
 import static io.balsa.etcd.rpc.Method.Kind.SERVER_STREAM;
 import static io.balsa.etcd.rpc.Method.Kind.UNARY;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.etcd.proto.AlarmRequest;
 import io.balsa.etcd.proto.AlarmResponse;
 import io.balsa.etcd.proto.AuthChangeResponse;
 import io.balsa.etcd.proto.AuthDisableRequest;
 import io.balsa.etcd.proto.AuthEnableRequest;
+import io.balsa.etcd.proto.AuthFile;
 import io.balsa.etcd.proto.AuthRoleAddRequest;
 import io.balsa.etcd.proto.AuthRoleDeleteRequest;
 import io.balsa.etcd.proto.AuthRoleGetRequest;
@@ -38,21 +42,26 @@ import io.balsa.etcd.proto.AuthenticateRequest;
 import io.balsa.etcd.proto.AuthenticateResponse;
 import io.balsa.etcd.proto.CampaignRequest;
 import io.balsa.etcd.proto.CampaignResponse;
+import io.balsa.etcd.proto.ClusterFile;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.CompactionResponse;
 import io.balsa.etcd.proto.DefragmentRequest;
 import io.balsa.etcd.proto.DefragmentResponse;
 import io.balsa.etcd.proto.DeleteRangeRequest;
 import io.balsa.etcd.proto.DeleteRangeResponse;
+import io.balsa.etcd.proto.ElectionFile;
 import io.balsa.etcd.proto.HashKVRequest;
 import io.balsa.etcd.proto.HashKVResponse;
 import io.balsa.etcd.proto.HashRequest;
 import io.balsa.etcd.proto.HashResponse;
 import io.balsa.etcd.proto.HealthCheckRequest;
 import io.balsa.etcd.proto.HealthCheckResponse;
+import io.balsa.etcd.proto.HealthFile;
 import io.balsa.etcd.proto.HealthResponse;
+import io.balsa.etcd.proto.KvFile;
 import io.balsa.etcd.proto.LeaderRequest;
 import io.balsa.etcd.proto.LeaderResponse;
+import io.balsa.etcd.proto.LeaseFile;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseGrantResponse;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
@@ -63,8 +72,10 @@ import io.balsa.etcd.proto.LeaseRevokeRequest;
 import io.balsa.etcd.proto.LeaseRevokeResponse;
 import io.balsa.etcd.proto.LeaseTimeToLiveRequest;
 import io.balsa.etcd.proto.LeaseTimeToLiveResponse;
+import io.balsa.etcd.proto.LockFile;
 import io.balsa.etcd.proto.LockRequest;
 import io.balsa.etcd.proto.LockResponse;
+import io.balsa.etcd.proto.MaintenanceFile;
 import io.balsa.etcd.proto.MemberListRequest;
 import io.balsa.etcd.proto.MemberListResponse;
 import io.balsa.etcd.proto.MoveLeaderRequest;
@@ -88,300 +99,115 @@ import io.balsa.etcd.proto.TxnResponse;
 import io.balsa.etcd.proto.UnlockRequest;
 import io.balsa.etcd.proto.UnlockResponse;
 import io.balsa.etcd.proto.VersionResponse;
+import io.balsa.etcd.proto.WatchFile;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
 import java.util.List;
 
-/** The methods of etcd's API that this port can serve. */
+/**
+ * The methods of etcd's API that this port can serve. The {@code .proto} files declare their names, types and streams,
+ * and this table adds their effects and their paths in the JSON gateway.
+ */
 public final class Methods {
-    public static final Method<RangeRequest, RangeResponse> RANGE = new Method<>(
-            "etcdserverpb.KV/Range",
-            List.of("kv/range"),
-            UNARY,
-            READ,
-            RangeRequest.getDefaultInstance(),
-            RangeResponse.getDefaultInstance());
-    public static final Method<PutRequest, PutResponse> PUT = new Method<>(
-            "etcdserverpb.KV/Put",
-            List.of("kv/put"),
-            UNARY,
-            WRITE,
-            PutRequest.getDefaultInstance(),
-            PutResponse.getDefaultInstance());
-    public static final Method<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE = new Method<>(
-            "etcdserverpb.KV/DeleteRange",
-            List.of("kv/deleterange"),
-            UNARY,
-            WRITE,
-            DeleteRangeRequest.getDefaultInstance(),
-            DeleteRangeResponse.getDefaultInstance());
-    public static final Method<TxnRequest, TxnResponse> TXN = new Method<>(
-            "etcdserverpb.KV/Txn",
-            List.of("kv/txn"),
-            UNARY,
-            WRITE,
-            TxnRequest.getDefaultInstance(),
-            TxnResponse.getDefaultInstance());
-    public static final Method<CompactionRequest, CompactionResponse> COMPACT = new Method<>(
-            "etcdserverpb.KV/Compact",
-            List.of("kv/compaction"),
-            UNARY,
-            ADMINISTER,
-            CompactionRequest.getDefaultInstance(),
-            CompactionResponse.getDefaultInstance());
+    private static final FileDescriptor KV_SERVICE = KvFile.getDescriptor();
+    private static final FileDescriptor WATCH_SERVICE = WatchFile.getDescriptor();
+    private static final FileDescriptor LEASE_SERVICE = LeaseFile.getDescriptor();
+    private static final FileDescriptor LOCK_SERVICE = LockFile.getDescriptor();
+    private static final FileDescriptor ELECTION_SERVICE = ElectionFile.getDescriptor();
+    private static final FileDescriptor CLUSTER_SERVICE = ClusterFile.getDescriptor();
+    private static final FileDescriptor MAINTENANCE_SERVICE = MaintenanceFile.getDescriptor();
+    private static final FileDescriptor AUTH_SERVICE = AuthFile.getDescriptor();
+    private static final FileDescriptor HEALTH_SERVICE = HealthFile.getDescriptor();
 
-    public static final Method<WatchRequest, WatchResponse> WATCH = new Method<>(
-            "etcdserverpb.Watch/Watch",
-            List.of("watch"),
-            BIDIRECTIONAL,
-            READ,
-            WatchRequest.getDefaultInstance(),
-            WatchResponse.getDefaultInstance());
+    public static final Method<RangeRequest, RangeResponse> RANGE = rpc(KV_SERVICE, "Range", READ, "kv/range");
+    public static final Method<PutRequest, PutResponse> PUT = rpc(KV_SERVICE, "Put", WRITE, "kv/put");
+    public static final Method<DeleteRangeRequest, DeleteRangeResponse> DELETE_RANGE =
+            rpc(KV_SERVICE, "DeleteRange", WRITE, "kv/deleterange");
+    public static final Method<TxnRequest, TxnResponse> TXN = rpc(KV_SERVICE, "Txn", WRITE, "kv/txn");
+    public static final Method<CompactionRequest, CompactionResponse> COMPACT =
+            rpc(KV_SERVICE, "Compact", ADMINISTER, "kv/compaction");
 
-    public static final Method<LeaseGrantRequest, LeaseGrantResponse> LEASE_GRANT = new Method<>(
-            "etcdserverpb.Lease/LeaseGrant",
-            List.of("lease/grant"),
-            UNARY,
-            WRITE,
-            LeaseGrantRequest.getDefaultInstance(),
-            LeaseGrantResponse.getDefaultInstance());
-    public static final Method<LeaseRevokeRequest, LeaseRevokeResponse> LEASE_REVOKE = new Method<>(
-            "etcdserverpb.Lease/LeaseRevoke",
-            List.of("lease/revoke", "kv/lease/revoke"),
-            UNARY,
-            WRITE,
-            LeaseRevokeRequest.getDefaultInstance(),
-            LeaseRevokeResponse.getDefaultInstance());
-    public static final Method<LeaseKeepAliveRequest, LeaseKeepAliveResponse> LEASE_KEEP_ALIVE = new Method<>(
-            "etcdserverpb.Lease/LeaseKeepAlive",
-            List.of("lease/keepalive"),
-            BIDIRECTIONAL,
-            WRITE,
-            LeaseKeepAliveRequest.getDefaultInstance(),
-            LeaseKeepAliveResponse.getDefaultInstance());
-    public static final Method<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> LEASE_TIME_TO_LIVE = new Method<>(
-            "etcdserverpb.Lease/LeaseTimeToLive",
-            List.of("lease/timetolive", "kv/lease/timetolive"),
-            UNARY,
-            READ,
-            LeaseTimeToLiveRequest.getDefaultInstance(),
-            LeaseTimeToLiveResponse.getDefaultInstance());
-    public static final Method<LeaseLeasesRequest, LeaseLeasesResponse> LEASE_LEASES = new Method<>(
-            "etcdserverpb.Lease/LeaseLeases",
-            List.of("lease/leases", "kv/lease/leases"),
-            UNARY,
-            READ,
-            LeaseLeasesRequest.getDefaultInstance(),
-            LeaseLeasesResponse.getDefaultInstance());
+    public static final Method<WatchRequest, WatchResponse> WATCH = rpc(WATCH_SERVICE, "Watch", READ, "watch");
 
-    public static final Method<LockRequest, LockResponse> LOCK = new Method<>(
-            "v3lockpb.Lock/Lock",
-            List.of("lock/lock"),
-            BLOCKING,
-            WRITE,
-            LockRequest.getDefaultInstance(),
-            LockResponse.getDefaultInstance());
-    public static final Method<UnlockRequest, UnlockResponse> UNLOCK = new Method<>(
-            "v3lockpb.Lock/Unlock",
-            List.of("lock/unlock"),
-            UNARY,
-            WRITE,
-            UnlockRequest.getDefaultInstance(),
-            UnlockResponse.getDefaultInstance());
+    public static final Method<LeaseGrantRequest, LeaseGrantResponse> LEASE_GRANT =
+            rpc(LEASE_SERVICE, "LeaseGrant", WRITE, "lease/grant");
+    public static final Method<LeaseRevokeRequest, LeaseRevokeResponse> LEASE_REVOKE =
+            rpc(LEASE_SERVICE, "LeaseRevoke", WRITE, "lease/revoke", "kv/lease/revoke");
+    public static final Method<LeaseKeepAliveRequest, LeaseKeepAliveResponse> LEASE_KEEP_ALIVE =
+            rpc(LEASE_SERVICE, "LeaseKeepAlive", WRITE, "lease/keepalive");
+    public static final Method<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> LEASE_TIME_TO_LIVE =
+            rpc(LEASE_SERVICE, "LeaseTimeToLive", READ, "lease/timetolive", "kv/lease/timetolive");
+    public static final Method<LeaseLeasesRequest, LeaseLeasesResponse> LEASE_LEASES =
+            rpc(LEASE_SERVICE, "LeaseLeases", READ, "lease/leases", "kv/lease/leases");
 
-    public static final Method<CampaignRequest, CampaignResponse> CAMPAIGN = new Method<>(
-            "v3electionpb.Election/Campaign",
-            List.of("election/campaign"),
-            BLOCKING,
-            WRITE,
-            CampaignRequest.getDefaultInstance(),
-            CampaignResponse.getDefaultInstance());
-    public static final Method<ProclaimRequest, ProclaimResponse> PROCLAIM = new Method<>(
-            "v3electionpb.Election/Proclaim",
-            List.of("election/proclaim"),
-            UNARY,
-            WRITE,
-            ProclaimRequest.getDefaultInstance(),
-            ProclaimResponse.getDefaultInstance());
-    public static final Method<LeaderRequest, LeaderResponse> LEADER = new Method<>(
-            "v3electionpb.Election/Leader",
-            List.of("election/leader"),
-            UNARY,
-            READ,
-            LeaderRequest.getDefaultInstance(),
-            LeaderResponse.getDefaultInstance());
-    public static final Method<LeaderRequest, LeaderResponse> OBSERVE = new Method<>(
-            "v3electionpb.Election/Observe",
-            List.of("election/observe"),
-            SERVER_STREAM,
-            READ,
-            LeaderRequest.getDefaultInstance(),
-            LeaderResponse.getDefaultInstance());
-    public static final Method<ResignRequest, ResignResponse> RESIGN = new Method<>(
-            "v3electionpb.Election/Resign",
-            List.of("election/resign"),
-            UNARY,
-            WRITE,
-            ResignRequest.getDefaultInstance(),
-            ResignResponse.getDefaultInstance());
+    public static final Method<LockRequest, LockResponse> LOCK =
+            blocking(rpc(LOCK_SERVICE, "Lock", WRITE, "lock/lock"));
+    public static final Method<UnlockRequest, UnlockResponse> UNLOCK =
+            rpc(LOCK_SERVICE, "Unlock", WRITE, "lock/unlock");
 
-    public static final Method<MemberListRequest, MemberListResponse> MEMBER_LIST = new Method<>(
-            "etcdserverpb.Cluster/MemberList",
-            List.of("cluster/member/list"),
-            UNARY,
-            READ,
-            MemberListRequest.getDefaultInstance(),
-            MemberListResponse.getDefaultInstance());
+    public static final Method<CampaignRequest, CampaignResponse> CAMPAIGN =
+            blocking(rpc(ELECTION_SERVICE, "Campaign", WRITE, "election/campaign"));
+    public static final Method<ProclaimRequest, ProclaimResponse> PROCLAIM =
+            rpc(ELECTION_SERVICE, "Proclaim", WRITE, "election/proclaim");
+    public static final Method<LeaderRequest, LeaderResponse> LEADER =
+            rpc(ELECTION_SERVICE, "Leader", READ, "election/leader");
+    public static final Method<LeaderRequest, LeaderResponse> OBSERVE =
+            rpc(ELECTION_SERVICE, "Observe", READ, "election/observe");
+    public static final Method<ResignRequest, ResignResponse> RESIGN =
+            rpc(ELECTION_SERVICE, "Resign", WRITE, "election/resign");
 
-    public static final Method<StatusRequest, StatusResponse> STATUS = new Method<>(
-            "etcdserverpb.Maintenance/Status",
-            List.of("maintenance/status"),
-            UNARY,
-            READ,
-            StatusRequest.getDefaultInstance(),
-            StatusResponse.getDefaultInstance());
-    public static final Method<AlarmRequest, AlarmResponse> ALARM = new Method<>(
-            "etcdserverpb.Maintenance/Alarm",
-            List.of("maintenance/alarm"),
-            UNARY,
-            READ,
-            AlarmRequest.getDefaultInstance(),
-            AlarmResponse.getDefaultInstance());
-    public static final Method<DefragmentRequest, DefragmentResponse> DEFRAGMENT = new Method<>(
-            "etcdserverpb.Maintenance/Defragment",
-            List.of("maintenance/defragment"),
-            UNARY,
-            READ,
-            DefragmentRequest.getDefaultInstance(),
-            DefragmentResponse.getDefaultInstance());
-    public static final Method<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER = new Method<>(
-            "etcdserverpb.Maintenance/MoveLeader",
-            List.of("maintenance/transfer-leadership"),
-            UNARY,
-            ADMINISTER,
-            MoveLeaderRequest.getDefaultInstance(),
-            MoveLeaderResponse.getDefaultInstance());
+    public static final Method<MemberListRequest, MemberListResponse> MEMBER_LIST =
+            rpc(CLUSTER_SERVICE, "MemberList", READ, "cluster/member/list");
 
-    public static final Method<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE = new Method<>(
-            "etcdserverpb.Auth/Authenticate",
-            List.of("auth/authenticate"),
-            UNARY,
-            READ,
-            AuthenticateRequest.getDefaultInstance(),
-            AuthenticateResponse.getDefaultInstance());
-    public static final Method<AuthStatusRequest, AuthStatusResponse> AUTH_STATUS = new Method<>(
-            "etcdserverpb.Auth/AuthStatus",
-            List.of("auth/status"),
-            UNARY,
-            READ,
-            AuthStatusRequest.getDefaultInstance(),
-            AuthStatusResponse.getDefaultInstance());
-    public static final Method<AuthEnableRequest, AuthChangeResponse> AUTH_ENABLE = auth(
-            "AuthEnable",
-            "enable",
-            ADMINISTER,
-            AuthEnableRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthDisableRequest, AuthChangeResponse> AUTH_DISABLE = auth(
-            "AuthDisable",
-            "disable",
-            ADMINISTER,
-            AuthDisableRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthUserAddRequest, AuthChangeResponse> USER_ADD = auth(
-            "UserAdd",
-            "user/add",
-            ADMINISTER,
-            AuthUserAddRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthUserGetRequest, AuthUserGetResponse> USER_GET = auth(
-            "UserGet",
-            "user/get",
-            READ,
-            AuthUserGetRequest.getDefaultInstance(),
-            AuthUserGetResponse.getDefaultInstance());
-    public static final Method<AuthUserListRequest, AuthUserListResponse> USER_LIST = auth(
-            "UserList",
-            "user/list",
-            READ,
-            AuthUserListRequest.getDefaultInstance(),
-            AuthUserListResponse.getDefaultInstance());
-    public static final Method<AuthUserDeleteRequest, AuthChangeResponse> USER_DELETE = auth(
-            "UserDelete",
-            "user/delete",
-            ADMINISTER,
-            AuthUserDeleteRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthUserChangePasswordRequest, AuthChangeResponse> USER_CHANGE_PASSWORD = auth(
-            "UserChangePassword",
-            "user/changepw",
-            ADMINISTER,
-            AuthUserChangePasswordRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthUserGrantRoleRequest, AuthChangeResponse> USER_GRANT_ROLE = auth(
-            "UserGrantRole",
-            "user/grant",
-            ADMINISTER,
-            AuthUserGrantRoleRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthUserRevokeRoleRequest, AuthChangeResponse> USER_REVOKE_ROLE = auth(
-            "UserRevokeRole",
-            "user/revoke",
-            ADMINISTER,
-            AuthUserRevokeRoleRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthRoleAddRequest, AuthChangeResponse> ROLE_ADD = auth(
-            "RoleAdd",
-            "role/add",
-            ADMINISTER,
-            AuthRoleAddRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET = auth(
-            "RoleGet",
-            "role/get",
-            READ,
-            AuthRoleGetRequest.getDefaultInstance(),
-            AuthRoleGetResponse.getDefaultInstance());
-    public static final Method<AuthRoleListRequest, AuthRoleListResponse> ROLE_LIST = auth(
-            "RoleList",
-            "role/list",
-            READ,
-            AuthRoleListRequest.getDefaultInstance(),
-            AuthRoleListResponse.getDefaultInstance());
-    public static final Method<AuthRoleDeleteRequest, AuthChangeResponse> ROLE_DELETE = auth(
-            "RoleDelete",
-            "role/delete",
-            ADMINISTER,
-            AuthRoleDeleteRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthRoleGrantPermissionRequest, AuthChangeResponse> ROLE_GRANT_PERMISSION = auth(
-            "RoleGrantPermission",
-            "role/grant",
-            ADMINISTER,
-            AuthRoleGrantPermissionRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
-    public static final Method<AuthRoleRevokePermissionRequest, AuthChangeResponse> ROLE_REVOKE_PERMISSION = auth(
-            "RoleRevokePermission",
-            "role/revoke",
-            ADMINISTER,
-            AuthRoleRevokePermissionRequest.getDefaultInstance(),
-            AuthChangeResponse.getDefaultInstance());
+    public static final Method<StatusRequest, StatusResponse> STATUS =
+            rpc(MAINTENANCE_SERVICE, "Status", READ, "maintenance/status");
+    public static final Method<AlarmRequest, AlarmResponse> ALARM =
+            rpc(MAINTENANCE_SERVICE, "Alarm", READ, "maintenance/alarm");
+    public static final Method<DefragmentRequest, DefragmentResponse> DEFRAGMENT =
+            rpc(MAINTENANCE_SERVICE, "Defragment", READ, "maintenance/defragment");
+    public static final Method<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER =
+            rpc(MAINTENANCE_SERVICE, "MoveLeader", ADMINISTER, "maintenance/transfer-leadership");
 
-    public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK = new Method<>(
-            "grpc.health.v1.Health/Check",
-            List.of(),
-            UNARY,
-            READ,
-            HealthCheckRequest.getDefaultInstance(),
-            HealthCheckResponse.getDefaultInstance());
+    public static final Method<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
+            rpc(AUTH_SERVICE, "Authenticate", READ, "auth/authenticate");
+    public static final Method<AuthStatusRequest, AuthStatusResponse> AUTH_STATUS =
+            rpc(AUTH_SERVICE, "AuthStatus", READ, "auth/status");
+    public static final Method<AuthEnableRequest, AuthChangeResponse> AUTH_ENABLE =
+            rpc(AUTH_SERVICE, "AuthEnable", ADMINISTER, "auth/enable");
+    public static final Method<AuthDisableRequest, AuthChangeResponse> AUTH_DISABLE =
+            rpc(AUTH_SERVICE, "AuthDisable", ADMINISTER, "auth/disable");
+    public static final Method<AuthUserAddRequest, AuthChangeResponse> USER_ADD =
+            rpc(AUTH_SERVICE, "UserAdd", ADMINISTER, "auth/user/add");
+    public static final Method<AuthUserGetRequest, AuthUserGetResponse> USER_GET =
+            rpc(AUTH_SERVICE, "UserGet", READ, "auth/user/get");
+    public static final Method<AuthUserListRequest, AuthUserListResponse> USER_LIST =
+            rpc(AUTH_SERVICE, "UserList", READ, "auth/user/list");
+    public static final Method<AuthUserDeleteRequest, AuthChangeResponse> USER_DELETE =
+            rpc(AUTH_SERVICE, "UserDelete", ADMINISTER, "auth/user/delete");
+    public static final Method<AuthUserChangePasswordRequest, AuthChangeResponse> USER_CHANGE_PASSWORD =
+            rpc(AUTH_SERVICE, "UserChangePassword", ADMINISTER, "auth/user/changepw");
+    public static final Method<AuthUserGrantRoleRequest, AuthChangeResponse> USER_GRANT_ROLE =
+            rpc(AUTH_SERVICE, "UserGrantRole", ADMINISTER, "auth/user/grant");
+    public static final Method<AuthUserRevokeRoleRequest, AuthChangeResponse> USER_REVOKE_ROLE =
+            rpc(AUTH_SERVICE, "UserRevokeRole", ADMINISTER, "auth/user/revoke");
+    public static final Method<AuthRoleAddRequest, AuthChangeResponse> ROLE_ADD =
+            rpc(AUTH_SERVICE, "RoleAdd", ADMINISTER, "auth/role/add");
+    public static final Method<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET =
+            rpc(AUTH_SERVICE, "RoleGet", READ, "auth/role/get");
+    public static final Method<AuthRoleListRequest, AuthRoleListResponse> ROLE_LIST =
+            rpc(AUTH_SERVICE, "RoleList", READ, "auth/role/list");
+    public static final Method<AuthRoleDeleteRequest, AuthChangeResponse> ROLE_DELETE =
+            rpc(AUTH_SERVICE, "RoleDelete", ADMINISTER, "auth/role/delete");
+    public static final Method<AuthRoleGrantPermissionRequest, AuthChangeResponse> ROLE_GRANT_PERMISSION =
+            rpc(AUTH_SERVICE, "RoleGrantPermission", ADMINISTER, "auth/role/grant");
+    public static final Method<AuthRoleRevokePermissionRequest, AuthChangeResponse> ROLE_REVOKE_PERMISSION =
+            rpc(AUTH_SERVICE, "RoleRevokePermission", ADMINISTER, "auth/role/revoke");
 
-    public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_WATCH = new Method<>(
-            "grpc.health.v1.Health/Watch",
-            List.of(),
-            SERVER_STREAM,
-            READ,
-            HealthCheckRequest.getDefaultInstance(),
-            HealthCheckResponse.getDefaultInstance());
+    public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
+            rpc(HEALTH_SERVICE, "Check", READ);
+
+    public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_WATCH =
+            rpc(HEALTH_SERVICE, "Watch", READ);
 
     public static final Method<ProbeRequest, VersionResponse> VERSION =
             probe(VersionResponse.getDefaultInstance(), "/version");
@@ -397,29 +223,14 @@ public final class Methods {
             "/readyz/linearizable_read",
             "/readyz/non_learner");
 
-    public static final Method<HashRequest, HashResponse> HASH = new Method<>(
-            "etcdserverpb.Maintenance/Hash",
-            List.of("maintenance/hash"),
-            UNARY,
-            READ,
-            HashRequest.getDefaultInstance(),
-            HashResponse.getDefaultInstance());
+    public static final Method<HashRequest, HashResponse> HASH =
+            rpc(MAINTENANCE_SERVICE, "Hash", READ, "maintenance/hash");
 
-    public static final Method<HashKVRequest, HashKVResponse> HASH_KV = new Method<>(
-            "etcdserverpb.Maintenance/HashKV",
-            List.of("maintenance/hashkv"),
-            UNARY,
-            READ,
-            HashKVRequest.getDefaultInstance(),
-            HashKVResponse.getDefaultInstance());
+    public static final Method<HashKVRequest, HashKVResponse> HASH_KV =
+            rpc(MAINTENANCE_SERVICE, "HashKV", READ, "maintenance/hashkv");
 
-    public static final Method<SnapshotRequest, SnapshotResponse> SNAPSHOT = new Method<>(
-            "etcdserverpb.Maintenance/Snapshot",
-            List.of("maintenance/snapshot"),
-            SERVER_STREAM,
-            ADMINISTER,
-            SnapshotRequest.getDefaultInstance(),
-            SnapshotResponse.getDefaultInstance());
+    public static final Method<SnapshotRequest, SnapshotResponse> SNAPSHOT =
+            rpc(MAINTENANCE_SERVICE, "Snapshot", ADMINISTER, "maintenance/snapshot");
 
     public static final Method<ProbeRequest, TextResponse> METRICS =
             probe(TextResponse.getDefaultInstance(), "/metrics");
@@ -431,9 +242,34 @@ public final class Methods {
         return method.kind() == PROBE ? !method.equals(METRICS) : method.name().startsWith("grpc.health.");
     }
 
-    private static <Q extends Message, R extends Message> Method<Q, R> auth(
-            String name, String path, Method.Effect effect, Q request, R response) {
-        return new Method<>("etcdserverpb.Auth/" + name, List.of("auth/" + path), UNARY, effect, request, response);
+    /** Returns a method of the only service in {@code file}. {@code MethodsTest} checks the type arguments. */
+    private static <Q extends Message, R extends Message> Method<Q, R> rpc(
+            FileDescriptor file, String name, Method.Effect effect, String... paths) {
+        MethodDescriptor rpc = file.getServices().get(0).findMethodByName(name);
+        Method.Kind kind = rpc.isClientStreaming() ? BIDIRECTIONAL : rpc.isServerStreaming() ? SERVER_STREAM : UNARY;
+        @SuppressWarnings("unchecked")
+        Method<Q, R> method = new Method<>(
+                rpc.getService().getFullName() + "/" + name,
+                List.of(paths),
+                kind,
+                effect,
+                (Q) emptyMessage(rpc.getInputType()),
+                (R) emptyMessage(rpc.getOutputType()));
+        return method;
+    }
+
+    /** Protobuf has no other way from a descriptor to its generated class. */
+    private static Message emptyMessage(Descriptor type) {
+        try {
+            Class<?> generated = Class.forName(KvFile.class.getPackageName() + "." + type.getName());
+            return (Message) generated.getMethod("getDefaultInstance").invoke(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("no generated class for " + type.getFullName(), missing);
+        }
+    }
+
+    private static <Q extends Message, R extends Message> Method<Q, R> blocking(Method<Q, R> unary) {
+        return new Method<>(unary.name(), unary.paths(), BLOCKING, unary.effect(), unary.request(), unary.response());
     }
 
     private static <R extends Message> Method<ProbeRequest, R> probe(R response, String path, String... subpaths) {
