@@ -3,6 +3,7 @@ package io.balsa.cli.support;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.RevisionView;
 import java.io.PrintWriter;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -46,7 +47,7 @@ public final class Revision {
             }
             ZonedDateTime time;
             try {
-                time = Times.parse(text, ZonedDateTime.now(Times.localZone()));
+                time = Times.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
             } catch (IllegalArgumentException ambiguous) {
                 throw new TypeConversionException(ambiguous.getMessage());
             }
