@@ -1,8 +1,7 @@
 package io.balsa.lockhistory;
 
+import io.balsa.platform.AtomicFile;
 import io.balsa.platform.Daemons;
-import io.balsa.platform.FileModes;
-import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -73,7 +72,6 @@ public final class HistoryFile implements AutoCloseable {
     }
 
     private void save(long completeUpTo) {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try {
             long changes = history.changes();
             LockHistory.Contents contents = history.contents();
@@ -81,15 +79,9 @@ public final class HistoryFile implements AutoCloseable {
                 Files.deleteIfExists(file);
                 return;
             }
-            try {
-                Files.deleteIfExists(temporary);
-                // The names and values of locks are user data, and the directory may be world-readable.
-                Files.createFile(temporary, FileModes.initial(temporary, "rw-------"));
-                Files.write(temporary, new SavedHistory(directoryId, completeUpTo, contents).encode());
-                Renames.atomically(temporary, file);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
+            // The names and values of locks are user data, and the directory may be world-readable.
+            new AtomicFile(file, ".tmp", "rw-------", AtomicFile.Flush.NOTHING)
+                    .write(new SavedHistory(directoryId, completeUpTo, contents).encode());
             savedChanges = changes;
             isFailing = false;
         } catch (IOException failure) {

@@ -1,11 +1,11 @@
 package io.balsa.storage;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.platform.Platform;
 import io.balsa.platform.Renames;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.log.CommitObserver;
@@ -112,7 +112,7 @@ public final class Shrink {
         }
         afterStep.run();
         Renames.atomically(draft, file);
-        Directories.flush(environment);
+        DirectoryEntries.flush(environment);
         afterStep.run();
     }
 

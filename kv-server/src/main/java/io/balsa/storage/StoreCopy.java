@@ -1,12 +1,12 @@
 package io.balsa.storage;
 
 import io.balsa.node.CorruptStoreException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.raft.EntryId;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DamageRules.LogRange;
 import io.balsa.storage.datadir.DamageRules.Usable;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.log.TailFile;
@@ -178,6 +178,6 @@ public final class StoreCopy {
                 FileChannel.open(Files.copy(file, directory.resolve(file.getFileName())), StandardOpenOption.WRITE)) {
             copy.force(true);
         }
-        Directories.flush(directory);
+        DirectoryEntries.flush(directory);
     }
 }

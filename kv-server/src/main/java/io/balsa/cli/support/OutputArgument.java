@@ -1,5 +1,6 @@
 package io.balsa.cli.support;
 
+import io.balsa.platform.AtomicFile;
 import io.balsa.text.FileTarget;
 import io.balsa.text.FileTarget.Kind;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,7 @@ public final class OutputArgument {
     /** Writes the content and returns its result. Waits for a reader if the destination is a named pipe. */
     public <T> T write(PrintStream standardOutput, Content<T> content) throws IOException, InterruptedException {
         if (isFile()) {
-            return AtomicFile.write(target.path(), name, content);
+            return writeFile(content);
         }
         if (isStandardOutput()) {
             return content.write(new CheckedOutput(standardOutput), null);
@@ -82,6 +84,22 @@ public final class OutputArgument {
             return content.write(new CheckedOutput(new StandardOutput(out)), null);
         } catch (AccessDeniedException denied) {
             throw new IOException("cannot write to " + name + ": permission denied", denied);
+        }
+    }
+
+    /** Writes a file that only its owner can read. It is flushed, because older backups may be deleted next. */
+    private <T> T writeFile(Content<T> content) throws IOException, InterruptedException {
+        AtomicFile file =
+                new AtomicFile(target.path(), ".part", "rw-------", AtomicFile.Flush.CONTENT_AND_NAME_IF_POSSIBLE);
+        try {
+            return file.write(out -> content.write(out, file.draft()));
+        } catch (NoSuchFileException | AccessDeniedException failure) {
+            if (!file.draft().toString().equals(failure.getFile()) || failure.getOtherFile() != null) {
+                throw failure;
+            }
+            String reason =
+                    failure instanceof NoSuchFileException ? "its directory does not exist" : "permission denied";
+            throw new IOException("cannot create " + name + ": " + reason, failure);
         }
     }
 

@@ -2,14 +2,9 @@ package io.balsa.server.auth;
 
 import io.balsa.admission.auth.Tokens;
 import io.balsa.kv.Credential;
-import io.balsa.platform.FileModes;
-import io.balsa.platform.Renames;
-import io.balsa.storage.datadir.Directories;
+import io.balsa.platform.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** An operator token that this server has generated. Its only copy is a file that only the server's user can read. */
@@ -20,17 +15,8 @@ record GeneratedToken(Path file, Credential credential) {
     static GeneratedToken create(Path directory) throws IOException {
         String token = Tokens.generate();
         Path file = directory.resolve(FILE_NAME);
-        Path partial = directory.resolve(FILE_NAME + ".new");
-        Files.deleteIfExists(partial);
-        try (FileChannel out = FileModes.createNew(partial, "rw-------")) {
-            ByteBuffer line = StandardCharsets.US_ASCII.encode(token + "\n");
-            while (line.hasRemaining()) {
-                out.write(line);
-            }
-            out.force(true);
-        }
-        Renames.atomically(partial, file);
-        Directories.flush(directory);
+        new AtomicFile(file, ".new", "rw-------", AtomicFile.Flush.CONTENT_AND_NAME)
+                .write((token + "\n").getBytes(StandardCharsets.US_ASCII));
         return new GeneratedToken(file, Tokens.credential(token));
     }
 }

@@ -2,11 +2,13 @@ package io.balsa.server.cluster;
 
 import static io.balsa.logging.ServerLog.LOG;
 
-import io.balsa.platform.Renames;
+import io.balsa.platform.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Keeps lines of text about the other members across restarts. Losing the file is harmless: this server learns the same
@@ -30,8 +32,9 @@ final class PeerNotesFile {
 
     void write(List<String> entries) {
         try {
-            Path next = Files.write(file.resolveSibling(file.getFileName() + ".new"), entries);
-            Renames.atomically(next, file);
+            String text = entries.stream().map(entry -> entry + "\n").collect(Collectors.joining());
+            new AtomicFile(file, ".new", AtomicFile.DEFAULT_MODE, AtomicFile.Flush.NOTHING)
+                    .write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failed) {
             LOG.warn("cannot write {}: {}", file, failed.toString());
         }

@@ -3,6 +3,7 @@ package io.balsa.storage.datadir;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.platform.NativeLibraries;
 import io.balsa.platform.Platform;
 import io.balsa.raft.Membership;
@@ -221,7 +222,7 @@ public final class DataDirectory implements AutoCloseable {
                 Directories.keepPrivate(store);
             }
         }
-        Directories.flush(path);
+        DirectoryEntries.flush(path);
     }
 
     /** Describes a symbolic link of the store whose target does not exist, or returns null if there is none. */

@@ -1,6 +1,6 @@
 package io.balsa.storage.datadir;
 
-import io.balsa.platform.Platform;
+import io.balsa.platform.DirectoryEntries;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -14,8 +14,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Makes directory entries durable, which flushing the file alone does not do ({@code fsync(2)}). */
-public final class Directories {
+/** Creates the directories and small files of a data directory. */
+final class Directories {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private Directories() {}
@@ -29,7 +29,7 @@ public final class Directories {
         }
         create(parent);
         Files.createDirectories(directory);
-        flush(parent);
+        DirectoryEntries.flush(parent);
     }
 
     /** Restricts access to {@code directory} to its owner, if this process may change the permissions. */
@@ -42,16 +42,6 @@ public final class Directories {
             view.setPermissions(OWNER_ONLY);
         } catch (FileSystemException notTheOwner) {
             // Another user owns the directory and is responsible for its permissions.
-        }
-    }
-
-    /** Flushes {@code directory}, which makes the creation, renaming and deletion of its files durable, if the system allows it. */
-    public static void flush(Path directory) throws IOException {
-        if (!Platform.CURRENT.flushesDirectories()) {
-            return;
-        }
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
         }
     }
 

@@ -7,11 +7,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.json.JsonLine;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
-import io.balsa.platform.Renames;
+import io.balsa.platform.AtomicFile;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -166,10 +167,8 @@ record Identity(
 
     /** Durably and atomically replaces {@code file} with this identity. */
     void writeTo(Path file) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Directories.writeFile(draft, toJson() + "\n");
-        Renames.atomically(draft, file);
-        Directories.flush(file.toAbsolutePath().resolveSibling(""));
+        new AtomicFile(file, ".new", AtomicFile.DEFAULT_MODE, AtomicFile.Flush.CONTENT_AND_NAME)
+                .write((toJson() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     String toJson() {

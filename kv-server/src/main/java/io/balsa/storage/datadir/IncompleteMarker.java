@@ -1,6 +1,7 @@
 package io.balsa.storage.datadir;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +40,12 @@ public enum IncompleteMarker {
 
     public void set(Path directory) throws IOException {
         Files.write(in(directory), new byte[0]);
-        Directories.flush(directory);
+        DirectoryEntries.flush(directory);
     }
 
     /** Removes the marker durably. */
     public void clear(Path directory) throws IOException {
         Files.delete(in(directory));
-        Directories.flush(directory);
+        DirectoryEntries.flush(directory);
     }
 }

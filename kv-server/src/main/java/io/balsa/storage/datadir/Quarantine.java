@@ -1,6 +1,7 @@
 package io.balsa.storage.datadir;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,8 +69,8 @@ final class Quarantine {
                 draft.resolve("reason.txt"),
                 now + " " + identity.node() + " of cluster " + identity.clusterId() + ", data directory "
                         + identity.directoryId() + "\n" + reason + "\n");
-        Directories.flush(draft);
-        Directories.flush(directory);
+        DirectoryEntries.flush(draft);
+        DirectoryEntries.flush(directory);
         afterStep.run();
         Identity replacement = identity.withQuarantineStarted(freeName(now));
         replacement.writeTo(directory.resolve("identity"));
@@ -125,7 +126,7 @@ final class Quarantine {
         Path target = directory.resolve(name);
         if (!Files.exists(target)) {
             Renames.atomically(directory.resolve(DRAFT), target);
-            Directories.flush(directory);
+            DirectoryEntries.flush(directory);
             afterStep.run();
         }
         for (String part : PARTS) {
@@ -136,8 +137,8 @@ final class Quarantine {
                             + target.resolve(part) + " exist. Move one of them elsewhere.");
                 }
                 Renames.atomically(source, target.resolve(part));
-                Directories.flush(target);
-                Directories.flush(directory);
+                DirectoryEntries.flush(target);
+                DirectoryEntries.flush(directory);
                 afterStep.run();
             }
         }

@@ -1,5 +1,6 @@
 package io.balsa.storage.datadir;
 
+import io.balsa.platform.DirectoryEntries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ public final class RestoreTarget implements AutoCloseable {
                 }
             }
         }
-        Directories.flush(path);
+        DirectoryEntries.flush(path);
     }
 
     /** Lets servers use the directory. Its store must be complete and durable. */

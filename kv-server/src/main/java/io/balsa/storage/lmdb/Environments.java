@@ -1,9 +1,9 @@
 package io.balsa.storage.lmdb;
 
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.platform.NativeLibraries;
 import io.balsa.platform.Platform;
-import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.UnreadableFileException;
 import java.io.File;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class Environments {
     /** Flushes the directory on every open, as an earlier process may have died right after creating the files. */
     private static Env<ByteBuffer> withDirectoryFlushed(Path directory, Env<ByteBuffer> env) {
         try {
-            Directories.flush(directory);
+            DirectoryEntries.flush(directory);
             return env;
         } catch (IOException failure) {
             env.close();

@@ -2,9 +2,9 @@ package io.balsa.storage.log;
 
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
-import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.DirectBuffers;
@@ -100,7 +100,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 writeFully(file, zeros.clear(), at);
             }
             file.force(true);
-            Directories.flush(path.resolveSibling(""));
+            DirectoryEntries.flush(path.resolveSibling(""));
         } catch (IOException failure) {
             throw failed(path, "creating the file", failure);
         }

@@ -4,12 +4,12 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.platform.DirectoryEntries;
 import io.balsa.platform.Renames;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.datadir.OpenFile;
 import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
@@ -502,7 +502,7 @@ public final class BufferedState implements State, AutoCloseable {
         }
         try {
             openFile.replace(() -> Renames.atomically(file, replaced));
-            Directories.flush(directory);
+            DirectoryEntries.flush(directory);
         } catch (IOException failure) {
             throw new StorageException(replaced + " cannot be replaced by " + file + ": " + failure, failure);
         }

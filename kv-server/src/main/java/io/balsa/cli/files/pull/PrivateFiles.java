@@ -3,14 +3,15 @@ package io.balsa.cli.files.pull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.balsa.platform.AtomicFile;
 import io.balsa.platform.FileModes;
-import io.balsa.platform.Renames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,6 +27,8 @@ final class PrivateFiles {
     /** A file system commits concurrent flushes together. */
     private static final int FLUSH_THREADS = 16;
 
+    private static final String FILE_MODE = "rw-r-----";
+
     private PrivateFiles() {}
 
     static void createDirectory(Path directory) throws IOException {
@@ -40,7 +43,7 @@ final class PrivateFiles {
 
     /** Creates a file, without flushing it. */
     static void create(Path file, ByteBuffer content) throws IOException {
-        FileChannel channel = FileModes.createNew(file, "rw-r-----");
+        FileChannel channel = FileModes.createNew(file, FILE_MODE);
         try (channel) {
             while (content.hasRemaining()) {
                 channel.write(content);
@@ -52,12 +55,14 @@ final class PrivateFiles {
 
     /** Creates or replaces a file so that it survives a power failure. */
     static void writeAtomically(Path directory, String name, String text) throws IOException {
-        Path part = directory.resolve(name + ".part");
-        Files.deleteIfExists(part);
-        create(part, UTF_8.encode(text));
-        flush(part);
-        Renames.atomically(part, directory.resolve(name));
-        flush(directory);
+        Path file = directory.resolve(name);
+        try {
+            new AtomicFile(file, ".part", FILE_MODE, AtomicFile.Flush.CONTENT_AND_NAME).write(text.getBytes(UTF_8));
+        } catch (FileSystemException withPath) {
+            throw withPath;
+        } catch (IOException withoutPath) {
+            throw cannotWrite(file, withoutPath);
+        }
     }
 
     /** Flushes a file or directory. */
