@@ -2,7 +2,7 @@ package io.balsa;
 
 import io.balsa.cli.Balsa;
 import io.balsa.cli.settings.Settings;
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.StandardOutput;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.FastStartup;
@@ -60,7 +60,7 @@ public final class Main {
     static int execute(String... decoded) {
         String[] args;
         try {
-            args = RawArguments.arguments(decoded);
+            args = Arguments.checked(decoded);
         } catch (IllegalArgumentException unreadable) {
             CommandLine balsa = Balsa.commandLine();
             balsa.getErr().println("balsa: " + unreadable.getMessage());

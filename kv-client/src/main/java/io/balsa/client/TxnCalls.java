@@ -33,6 +33,18 @@ final class TxnCalls {
                 .requiring(leases(txn, given));
     }
 
+    static Calls.Call<byte[]> commit(byte[] json, CallOptions given) {
+        return idempotent(
+                        "commit",
+                        null,
+                        RequestTarget.path("/v1/txn"),
+                        UnbatchedCalls.JSON,
+                        json,
+                        TxnResponse::body,
+                        given)
+                .requiring(given.requiredLeases());
+    }
+
     static Calls.Call<AppendResult> append(Key prefix, byte[] value, CallOptions given) {
         Objects.requireNonNull(prefix, "prefix is null");
         RequestTarget target = RequestTarget.key(prefix).with(given.lifetime());

@@ -35,6 +35,14 @@ final class TxnResponse implements Responses.FieldReader {
         return new TxnResult(succeeded, head.numbers.need("revision"), operations, results);
     }
 
+    /** Returns the body, unless it is something other than a transaction's response, such as a proxy's page. */
+    static byte[] body(HttpTransport.Reply reply) throws IOException {
+        TxnResponse head = new TxnResponse();
+        Responses.object(reply, head);
+        boolean unused = Responses.need("succeeded", head.succeeded);
+        return reply.body();
+    }
+
     @Override
     public void read(String name, JsonParser json) throws IOException {
         if (name.equals("succeeded")) {

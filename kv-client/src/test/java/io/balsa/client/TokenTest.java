@@ -102,10 +102,18 @@ final class TokenTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF", "UTF-16LE,''", "UTF-16BE,''"})
-    void tokenFileIsReadInAnyEncodingAndLineEnding(String charset, String mark) throws Exception {
-        Path file = directory.resolve("app.token");
-        Files.write(file, (mark + OLD + "\r\n\n").getBytes(Charset.forName(charset)));
+    @CsvSource({"UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF", "UTF-16LE,''", "UTF-16BE,''"})
+    void tokenFileInUtf16IsRejected(String charset, String mark) throws Exception {
+        Path file = Files.writeString(directory.resolve("app.token"), mark + OLD, Charset.forName(charset));
+        ClientBuilder builder = BalsaClient.builder().endpoints("http://never.asked.example");
+        assertThatThrownBy(() -> builder.tokenFile(file).build())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage(file + ": line 1 is not UTF-8 text; save the file as UTF-8");
+    }
+
+    @Test
+    void tokenFileIsReadWithAByteOrderMarkAndBlankLines() throws Exception {
+        Path file = file("\uFEFF" + OLD + "\r\n\n");
         FakeServer server = server(request -> Response.found("k", "v", 57));
         open(to(server).tokenFile(file)).get("k");
         assertThat(shown(server.requests().get(0))).isEqualTo("Bearer " + OLD);

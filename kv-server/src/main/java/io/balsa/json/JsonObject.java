@@ -9,12 +9,14 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON object from a server of any version, so any field may be absent.
  *
- * @param values scalars as strings, objects as {@code JsonObject} and arrays as lists; nulls are omitted
+ * @param values scalars as strings, objects as {@code JsonObject} and arrays as lists. A null is omitted from an
+ *     object, and is {@link #EMPTY} in an array, whose positions matter.
  */
 public record JsonObject(Map<String, Object> values) {
     public static final JsonObject EMPTY = new JsonObject(Map.of());
@@ -108,10 +110,7 @@ public record JsonObject(Map<String, Object> values) {
             case START_ARRAY -> {
                 List<Object> items = new ArrayList<>();
                 while (json.nextToken() != JsonToken.END_ARRAY) {
-                    Object item = readValue(json);
-                    if (item != null) {
-                        items.add(item);
-                    }
+                    items.add(Objects.requireNonNullElse(readValue(json), EMPTY));
                 }
                 yield items;
             }

@@ -1,6 +1,6 @@
 package io.balsa.launch;
 
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Storage;
@@ -60,7 +60,7 @@ public final class RecoverCommand extends OfflineCommand {
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            converter = RawArguments.Directory.class,
+            converter = Arguments.Directory.class,
             description = "Data directory of the surviving server.")
     private Path dataDirectory = Path.of("");
 

@@ -2,8 +2,8 @@ package io.balsa.launch;
 
 import io.balsa.backup.BackupHead;
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.BackupArgument;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.transfer.BackupContents;
 import io.balsa.kv.Access;
@@ -71,7 +71,7 @@ public final class RestoreCommand extends OfflineCommand {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            converter = RawArguments.Directory.class,
+            converter = Arguments.Directory.class,
             description = "Data directory for the new server. It must be empty or not exist.")
     private @Nullable Path dataDirectory;
 
@@ -101,7 +101,7 @@ public final class RestoreCommand extends OfflineCommand {
         try {
             if (checkOnly) {
                 try (BackupReader backup = source.open(streams)) {
-                    BackupContents contents = BackupContents.read(backup, RawArguments.file(source.name()));
+                    BackupContents contents = BackupContents.read(backup, Arguments.file(source.name()));
                     out.println(source.name() + " is valid: " + contents.records() + " records of cluster "
                             + backup.head().cluster() + " up to log entry "
                             + backup.head().index() + ", as of "

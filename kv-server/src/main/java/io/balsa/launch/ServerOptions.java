@@ -3,7 +3,7 @@ package io.balsa.launch;
 import static io.balsa.cli.support.OptionRange.within;
 
 import io.balsa.cli.settings.Settings;
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.health.Location;
 import io.balsa.logging.Logging;
 import io.balsa.node.Timeouts;
@@ -43,7 +43,7 @@ public final class ServerOptions {
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            converter = RawArguments.Directory.class,
+            converter = Arguments.Directory.class,
             description = "Directory for this server's log and data. It is created if"
                     + " missing, and must not be shared with another server.")
     private Path dataDirectory = Path.of("");

@@ -1,6 +1,6 @@
 package io.balsa.launch;
 
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.node.StorageException;
 import io.balsa.storage.Shrink;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class ShrinkCommand extends OfflineCommand {
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            converter = RawArguments.Directory.class,
+            converter = Arguments.Directory.class,
             description = "Data directory of the stopped server.")
     private Path dataDirectory = Path.of("");
 

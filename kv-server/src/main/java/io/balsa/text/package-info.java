@@ -1,4 +1,4 @@
-/** Text formats and file names that the server and the command line both read. */
+/** Durations and file names that the server and the command line both read. */
 @NullMarked
 package io.balsa.text;
 

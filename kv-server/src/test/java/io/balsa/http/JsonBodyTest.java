@@ -94,27 +94,17 @@ class JsonBodyTest {
         assertThatThrownBy(() -> JsonBody.read(body, HINT, "id")).hasMessage("the body is not valid UTF-8");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE"})
-    void byteOrderMarkSelectsTheEncoding(String charset) {
-        byte[] body = "\uFEFF{\"id\":\"n\u00fc\"}".getBytes(Charset.forName(charset));
+    @Test
+    void byteOrderMarkIsSkipped() {
+        byte[] body = "\uFEFF{\"id\":\"n\u00fc\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(JsonBody.read(ByteBuffer.wrap(body), HINT, "id").text("id")).isEqualTo("n\u00fc");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE"})
-    void unpairedSurrogateIsRejectedInEveryEncoding(String charset) {
+    void otherEncodingsAreRejected(String charset) {
         for (String mark : new String[] {"\uFEFF", ""}) {
-            byte[] body = (mark + "{\"id\":\"n\u1234\"}").getBytes(Charset.forName(charset));
-            assertThat(JsonBody.read(ByteBuffer.wrap(body), HINT, "id").text("id"))
-                    .isEqualTo("n\u1234");
-            for (int i = 0; i < body.length - 1; i++) {
-                if (body[i] == 0x12 && body[i + 1] == 0x34) {
-                    body[i] = (byte) 0xd8;
-                } else if (body[i] == 0x34 && body[i + 1] == 0x12) {
-                    body[i + 1] = (byte) 0xd8;
-                }
-            }
+            byte[] body = (mark + "{\"id\":\"n\"}").getBytes(Charset.forName(charset));
             assertThatThrownBy(() -> JsonBody.read(ByteBuffer.wrap(body), HINT, "id"))
                     .hasMessage("the body is not valid UTF-8");
         }

@@ -78,8 +78,7 @@ final class ClientTxnTest {
 
             Path file = directory.resolve("txn.json");
             Files.write(
-                    file,
-                    "\uFEFF{\"then\": [\r\n{\"incr\": {\"key\": \"n\"}}]}\r\n".getBytes(StandardCharsets.UTF_16LE));
+                    file, "\uFEFF{\"then\": [\r\n{\"incr\": {\"key\": \"n\"}}]}\r\n".getBytes(StandardCharsets.UTF_8));
             ServerProcess.Run run = ServerProcess.balsa(
                     "txn",
                     List.of("--endpoints", cluster.servers().get(0).http().toString(), file.toString()));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands without a locale, as cron, systemd and containers run them. */
+/** Commands without a launcher, which would set a UTF-8 locale. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 final class LocaleTest {
@@ -30,43 +30,49 @@ final class LocaleTest {
     @TempDir
     Path directory;
 
-    /** What {@code script} does in {@link #directory} in the C locale. */
-    private ServerProcess.Run shell(String script) throws Exception {
+    /** What {@code script} does in {@link #directory} in the locale. */
+    private ServerProcess.Run shell(String locale, String script) throws Exception {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", VARIABLES + script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true);
         ServerProcess.addBalsaToPath(builder, tools);
-        builder.environment().put("LC_ALL", "C");
+        builder.environment().put("LC_ALL", locale);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         return new ServerProcess.Run(process.waitFor(), output);
     }
 
     @Test
-    void nonAsciiArgumentsAreStoredUnchanged() throws Exception {
+    void nonAsciiArgumentsAreStoredUnchangedOrRejected() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("locale", 1, "lan")) {
             String to = " --timeout 2m --endpoints " + cluster.server("n1").http() + "; ";
-            assertThat(shell("balsa put $name $year" + to + "balsa put $year 2" + to + "balsa get $name" + to
-                                    + "balsa list --keys-only" + to)
+            assertThat(shell(
+                                    "C.UTF-8",
+                                    "balsa put $name $year" + to + "balsa put $year 2" + to + "balsa get $name" + to
+                                            + "balsa list --keys-only" + to)
                             .output())
                     .matches("created at revision \\d+\ncreated at revision \\d+\nгод\nгод\nимя\n");
-            assertThat(shell("printf file > $name; balsa put f --file $name" + to + "balsa get f" + to)
+            assertThat(shell("C.UTF-8", "printf file > $name; balsa put f --file $name" + to + "balsa get f" + to)
                             .output())
                     .endsWith("\nfile\n");
-            ServerProcess.Run refused = shell("balsa put $latin 1" + to);
+            ServerProcess.Run refused = shell("C.UTF-8", "balsa put $latin 1" + to);
             assertThat(refused.exit()).isEqualTo(2);
             assertThat(refused.output()).hasLineCount(1).contains("is not UTF-8");
+            ServerProcess.Run undecoded = shell("C", "balsa put $name 1" + to);
+            assertThat(undecoded.exit()).isEqualTo(2);
+            assertThat(undecoded.output()).hasLineCount(1).contains("set LC_ALL=C.UTF-8");
         }
     }
 
     @Test
-    void pushAndPullKeepNonAsciiFileNames() throws Exception {
+    void pushAndPullKeepNonAsciiFileNamesOrRejectTheLocale() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("locale-files", 1, "lan")) {
             String to = " --timeout 2m --endpoints " + cluster.server("n1").http() + "; ";
             String push = "balsa push $name --yes --prefix $year" + to;
             String pull = "balsa pull $year --prefix $year" + to;
-            ServerProcess.Run run =
-                    shell("set -e; mkdir -p $name/$year; echo 1 >\"$name/$year/a $name\"; " + push + pull
+            ServerProcess.Run run = shell(
+                    "C.UTF-8",
+                    "set -e; mkdir -p $name/$year; echo 1 >\"$name/$year/a $name\"; " + push + pull
                             + "echo 2 >$name/$name; " + push + pull + "rm $name/$name; "
                             + push.replace("--yes", "--yes --prune") + pull + pull
                             + "diff -r -x '..*' $name $year; ls $year/..balsa");
@@ -74,7 +80,17 @@ final class LocaleTest {
             assertThat(run.output())
                     .contains("create год/год/a имя\n", "up to date")
                     .endsWith(")\n3\nlock\n");
-            assertThat(shell("touch $name/$latin; " + push).output()).contains("is not valid UTF-8");
+            assertThat(shell("C.UTF-8", "touch $name/$latin; " + push).output()).contains("is not valid UTF-8");
+
+            String prefix = " --prefix plain" + to;
+            String setUp = "mkdir from; echo 1 >from/$name; balsa push from --yes" + prefix + "balsa pull old" + prefix;
+            assertThat(shell("C.UTF-8", setUp).exit()).isZero();
+            for (String command : List.of("push from --yes", "pull new", "pull old")) {
+                ServerProcess.Run rejected = shell("C", "balsa " + command + prefix);
+                assertThat(rejected.exit()).as(command).isNotZero();
+                assertThat(rejected.output()).hasLineCount(1).contains("set LC_ALL=C.UTF-8");
+            }
+            assertThat(shell("C.UTF-8", "cat old/$name").output()).isEqualTo("1\n");
         }
     }
 
@@ -82,10 +98,13 @@ final class LocaleTest {
     @Test
     void serverRejectsADataDirectoryPathThatTheLocaleCannotEncode() throws Exception {
         for (String where : List.of("--data-dir data", "--data-dir $year", "--data-dir $PWD/$year")) {
-            ServerProcess.Run refused = shell("mkdir -p $name && cd $name"
-                    + " && exec timeout 120 balsa server --id n1 --http 127.0.0.1:0 --raft 127.0.0.1:0 " + where);
+            ServerProcess.Run refused = shell(
+                    "C",
+                    "mkdir -p $name && cd $name"
+                            + " && exec timeout 120 balsa server --id n1 --http 127.0.0.1:0 --raft 127.0.0.1:0 "
+                            + where);
             assertThat(refused.exit()).as(refused.output()).isEqualTo(2);
-            assertThat(refused.output()).contains("--data-dir").contains("set LC_ALL=C.UTF-8");
+            assertThat(refused.output()).contains("set LC_ALL=C.UTF-8");
         }
         try (Stream<Path> left = Files.list(directory)) {
             assertThat(left).hasSize(1);

@@ -15,7 +15,6 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -208,8 +207,7 @@ class HealthVerdictTest {
                 "--tls-ca=" + file("ca.crt"));
         String url = plain.replace("http:", "https:");
         String ca = "--cacert=" + file("ca.crt");
-        String operator = "--token-file="
-                + Files.writeString(directory.resolve("utf16"), secret + "\r\n", StandardCharsets.UTF_16);
+        String operator = "--token-file=" + Files.writeString(directory.resolve("windows"), "\uFEFF" + secret + "\r\n");
         eventually(() -> expect(balsa("status", url, ca), 4, "401 unauthenticated", "--token-file"));
         eventually(() -> expect(balsa("status", url, ca, operator), 0, "healthy: ", "certificate-expires: n1"));
         expect(balsa("doctor", url, ca, operator), 1, "certificate-expires: n1", "1 finding");

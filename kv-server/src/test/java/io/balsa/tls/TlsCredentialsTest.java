@@ -63,10 +63,10 @@ final class TlsCredentialsTest {
         String text = "subject=CN = n1\r\n\r\n" + issued.pem().replace("\n", "\r\n") + "\r\nissuer\r\n";
         Files.writeString(certificate, "\uFEFF" + text);
         assertThat(read().chain()).containsExactly(issued.certificate());
-        Files.writeString(certificate, "\uFEFF" + text, StandardCharsets.UTF_16LE);
+        Files.writeString(certificate, "friendlyName: Zürich\n" + text, StandardCharsets.ISO_8859_1);
         assertThat(read().chain()).containsExactly(issued.certificate());
-        Files.writeString(certificate, "\uFEFF" + text, StandardCharsets.UTF_16BE);
-        assertThat(read().chain()).containsExactly(issued.certificate());
+        Files.writeString(certificate, text, StandardCharsets.UTF_16);
+        assertRefused(certificate.toString(), "UTF-8");
     }
 
     @Test

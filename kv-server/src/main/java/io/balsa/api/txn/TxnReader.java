@@ -18,7 +18,7 @@ final class TxnReader {
 
     static Command.Txn read(ByteBuffer body) {
         try (JsonParser json = BatchReader.parser(body)) {
-            return TxnParser.parse(json, KeyService.VALUE_BYTES_MAX, TxnService.BYTES_MAX);
+            return TxnParser.parse(json, KeyService.VALUE_BYTES_MAX);
         } catch (InvalidJsonException invalid) {
             throw new Refused(problem(invalid));
         } catch (CharConversionException notText) {

@@ -1,9 +1,9 @@
 package io.balsa.cli.admin;
 
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.OutputArgument;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import java.io.FilterOutputStream;
@@ -61,7 +61,7 @@ public final class BackupCommand extends ClientCommand {
 
     @Override
     protected int call(BalsaClient client) throws IOException, InterruptedException {
-        Path file = RawArguments.file(name);
+        Path file = Arguments.file(name);
         if (keep != null && keep < 1) {
             throw new IllegalArgumentException("--keep must be at least 1");
         }

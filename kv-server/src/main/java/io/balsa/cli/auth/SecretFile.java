@@ -1,6 +1,6 @@
 package io.balsa.cli.auth;
 
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.platform.FileModes;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -20,7 +20,7 @@ final class SecretFile implements AutoCloseable {
     /** Creates the file, or throws {@link IllegalArgumentException} if it exists or cannot be created. */
     SecretFile(String name) {
         this.name = name;
-        this.path = RawArguments.file(name);
+        this.path = Arguments.file(name);
         try {
             channel = FileModes.createNew(path, "rw-------");
         } catch (FileAlreadyExistsException taken) {

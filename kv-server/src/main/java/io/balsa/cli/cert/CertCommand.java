@@ -1,7 +1,7 @@
 package io.balsa.cli.cert;
 
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.OptionRange;
-import io.balsa.cli.support.RawArguments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -63,7 +63,7 @@ public final class CertCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "certs",
-            converter = RawArguments.Directory.class,
+            converter = Arguments.Directory.class,
             description = "Directory for the certificates and keys. Default: ${DEFAULT-VALUE}")
     private Path directory = Path.of("certs");
 

@@ -3,10 +3,10 @@ package io.balsa.cli.doctor;
 import io.balsa.cli.admin.BackupDirectory;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.health.ClusterHealth.MemberState;
 import io.balsa.health.Finding;
 import java.io.IOException;
@@ -97,7 +97,7 @@ public abstract class Doctor extends ClusterCommand {
             cluster(diagnosis);
         }
         if (backups != null) {
-            backups(RawArguments.file(backups), diagnosis);
+            backups(Arguments.file(backups), diagnosis);
         }
         if (json || options.json()) {
             Json.line(out(), diagnosis::write);
@@ -114,7 +114,7 @@ public abstract class Doctor extends ClusterCommand {
 
     private void machine(Diagnosis diagnosis) throws IOException {
         if (config == null && serverOptions.isEmpty()) {
-            Path directory = RawArguments.file(Objects.requireNonNull(dataDirectory));
+            Path directory = Arguments.file(Objects.requireNonNull(dataDirectory));
             new HostCheck(Path.of("/"), RunningServer.process(directory)).run(diagnosis);
             new DiskCheck(directory, ELECTION_TIMEOUT_MILLIS, MIN_FREE_BYTES).run(diagnosis);
             checkStores(directory).forEach(diagnosis::finding);

@@ -2,17 +2,16 @@ package io.balsa.cli.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.cli.support.Arguments;
 import io.balsa.platform.Platform;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for the name of a file: its path below the directory, in UTF-8 and with slashes, whatever the locale. */
+/** The rules for the name of a file: its path below the directory, in UTF-8 and with slashes. */
 public final class FileNames {
     /** The link to the current version in a pulled directory. It has the same name in a ConfigMap volume. */
     public static final String DATA = "..data";
@@ -21,6 +20,12 @@ public final class FileNames {
     public static final String STATE = "..balsa";
 
     private static final int SEGMENT_BYTES_MAX = 255;
+
+    /** Whether paths use UTF-8. In another locale, a name beyond ASCII would be a different one on disk. */
+    private static final boolean HAS_UNICODE_PATHS =
+            Platform.CURRENT.hasWideNames() || "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+
+    private static final String NEEDS_LOCALE = "needs a UTF-8 locale; " + Arguments.USE_UTF8_LOCALE;
 
     private FileNames() {}
 
@@ -36,6 +41,9 @@ public final class FileNames {
             if (segment.getBytes(UTF_8).length > SEGMENT_BYTES_MAX) {
                 return "a segment of its path exceeds " + SEGMENT_BYTES_MAX + " bytes";
             }
+        }
+        if (!fitsLocale(name)) {
+            return "its path " + NEEDS_LOCALE;
         }
         return name.indexOf(0) >= 0 ? "its path contains a NUL byte" : null;
     }
@@ -53,14 +61,16 @@ public final class FileNames {
         return parents;
     }
 
-    /** Converts a valid name to a relative path. Only a URI passes bytes to a path without the locale's charset. */
+    /**
+     * Converts a valid name to a relative path.
+     *
+     * @throws IllegalArgumentException if the name needs a UTF-8 locale
+     */
     public static Path toPath(String name) {
-        if (isIndependentOfLocale(name)) {
-            return Path.of(name);
+        if (!fitsLocale(name)) {
+            throw new IllegalArgumentException("the name of '" + name + "' " + NEEDS_LOCALE);
         }
-        String escaped = HexFormat.of().withPrefix("%").formatHex(name.getBytes(UTF_8));
-        Path absolute = Path.of(URI.create("file:///" + escaped.replace("%2f", "/")));
-        return absolute.subpath(0, absolute.getNameCount());
+        return Path.of(name);
     }
 
     /**
@@ -78,14 +88,10 @@ public final class FileNames {
 
     /** Like {@link #of}, but replaces the bytes that are not valid UTF-8. */
     public static String lenient(Path root, Path file) {
-        Path relative = root.relativize(file);
-        if (isIndependentOfLocale(relative.toString())) {
-            return relative.toString().replace(File.separatorChar, '/');
-        }
-        return file.toUri().getPath().substring(root.toUri().getPath().length()).replaceFirst("/\\z", "");
+        return root.relativize(file).toString().replace(File.separatorChar, '/');
     }
 
-    private static boolean isIndependentOfLocale(String name) {
-        return Platform.CURRENT.hasWideNames() || name.chars().allMatch(c -> c < 0x80);
+    private static boolean fitsLocale(String name) {
+        return HAS_UNICODE_PATHS || name.chars().allMatch(c -> c < 0x80);
     }
 }

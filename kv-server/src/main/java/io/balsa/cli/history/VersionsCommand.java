@@ -117,7 +117,7 @@ public final class VersionsCommand extends ClientCommand {
                     .stripTrailing());
         } else {
             String text = Values.text(entry);
-            String value = text == null ? Table.binary(entry) : Table.cell(text, VALUE_CHARS_MAX);
+            String value = text == null ? Table.binary(entry.valueBytes()) : Table.cell(text, VALUE_CHARS_MAX);
             String lease = entry.lease() == 0 ? "" : "  (lease " + entry.lease() + ")";
             out().println(rowFormat.formatted(version.revision(), "put", entry.version(), value + lease));
         }

@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.StandardStreams;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ final class Input {
 
     /** Reads a file, or throws {@link IllegalArgumentException} if it cannot be opened or is too large. */
     static byte[] file(String name) throws IOException {
-        try (InputStream opened = Files.newInputStream(RawArguments.file(name))) {
+        try (InputStream opened = Files.newInputStream(Arguments.file(name))) {
             return all(opened, name);
         } catch (FileSystemException unreadable) {
             throw new IllegalArgumentException("cannot read " + name, unreadable);

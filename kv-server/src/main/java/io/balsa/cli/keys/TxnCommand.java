@@ -1,22 +1,21 @@
 package io.balsa.cli.keys;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
-import io.balsa.cli.support.Json;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
-import io.balsa.client.KeyValue;
-import io.balsa.client.PutResult;
-import io.balsa.client.TxnResult;
+import io.balsa.client.JsonTxn;
+import io.balsa.client.Key;
+import io.balsa.json.JsonObject;
+import io.balsa.kv.TxnOperation;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,82 +60,55 @@ public final class TxnCommand extends ClusterCommand {
         byte[] bytes =
                 isFile ? Input.file(name) : Input.standard(Objects.requireNonNull(streams), err(), "transaction");
         TxnFile txn = TxnFile.read(bytes, name);
-        TxnResult result;
+        byte[] body;
         try (BalsaClient client = options.open()) {
-            result = client.commit(txn.toTxn(), fence.options().toArray(CallOption[]::new));
+            body = JsonTxn.commit(
+                    client, txn.text().getBytes(UTF_8), fence.options().toArray(CallOption[]::new));
         }
-        List<TxnFile.Step> steps = txn.steps(result.succeeded());
+        JsonObject response = JsonObject.parse(body);
+        boolean succeeded = response.isTrue("succeeded");
         if (options.json()) {
-            Json.line(out(), json -> write(json, result, steps));
+            out().println(new String(body, UTF_8).strip());
         } else {
-            out().println((result.succeeded() ? "then" : "else") + " at revision " + result.revision());
+            out().println((succeeded ? "then" : "else") + " at revision " + response.text("revision"));
+            List<TxnOperation> operations =
+                    succeeded ? txn.parsed().then() : txn.parsed().otherwise();
+            List<JsonObject> results = response.objects("results");
             Table table = new Table();
-            for (int i = 0; i < steps.size(); i++) {
-                TxnFile.Step step = steps.get(i);
-                table.row(
-                        step.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        step.key().toString(),
-                        text(result, i, step));
-                if (step.kind() == TxnFile.Kind.LIST) {
-                    for (KeyValue item : result.list(i).items()) {
-                        table.row("", item.key().toString(), Table.value(item));
-                    }
-                }
+            for (int i = 0; i < operations.size(); i++) {
+                addRows(table, operations.get(i), results.get(i));
             }
             table.print(out());
         }
-        return result.succeeded() ? ExitCodes.OK : ExitCodes.CONDITION_FAILED;
+        return succeeded ? ExitCodes.OK : ExitCodes.CONDITION_FAILED;
     }
 
-    private static String text(TxnResult result, int index, TxnFile.Step step) {
-        return switch (step.kind()) {
-            case PUT -> result.put(index).created() ? "created" : "updated";
-            case DELETE -> result.deleted(index) ? "deleted" : "no such key";
-            case GET -> result.get(index).map(found -> Table.value(found)).orElse("no such key");
-            case INCR -> Long.toString(result.number(index));
-            case LIST -> result.list(index).count() + " found";
-            case DELETE_PREFIX -> result.deletedKeys(index) + " deleted";
-        };
-    }
-
-    /** Writes the result in the format of the HTTP API. */
-    private static void write(JsonGenerator json, TxnResult result, List<TxnFile.Step> steps) throws IOException {
-        json.writeBooleanField("succeeded", result.succeeded());
-        json.writeNumberField("revision", result.revision());
-        json.writeArrayFieldStart("results");
-        for (int i = 0; i < steps.size(); i++) {
-            TxnFile.Step step = steps.get(i);
-            Optional<KeyValue> found = step.kind() == TxnFile.Kind.GET ? result.get(i) : Optional.empty();
-            if (step.kind() == TxnFile.Kind.GET && found.isEmpty()) {
-                json.writeNull();
-                continue;
+    private static void addRows(Table table, TxnOperation operation, JsonObject result) {
+        if (operation instanceof TxnOperation.Put put) {
+            table.row("put", put.key().toString(), result.number("version", 0) == 1 ? "created" : "updated");
+        } else if (operation instanceof TxnOperation.Delete delete) {
+            table.row("delete", delete.key().toString(), result.number("deleted", 0) > 0 ? "deleted" : "no such key");
+        } else if (operation instanceof TxnOperation.Get get) {
+            table.row("get", get.key().toString(), result.has("key") ? value(result) : "no such key");
+        } else if (operation instanceof TxnOperation.Increment increment) {
+            table.row("incr", increment.key().toString(), result.text("value"));
+        } else if (operation instanceof TxnOperation.DeleteRange delete) {
+            table.row("delete prefix", new String(delete.range().start(), UTF_8), result.text("deleted") + " deleted");
+        } else if (operation instanceof TxnOperation.GetRange list) {
+            table.row("list", new String(list.read().range().start(), UTF_8), result.text("count") + " found");
+            for (JsonObject item : result.objects("items")) {
+                table.row("", Key.of(bytes(item, "key", "keyEncoding")).toString(), value(item));
             }
-            json.writeStartObject();
-            switch (step.kind()) {
-                case PUT -> {
-                    PutResult put = result.put(i);
-                    Json.key(json, step.key().bytes());
-                    json.writeNumberField("version", put.version());
-                    json.writeNumberField("createRevision", put.createRevision());
-                    json.writeNumberField("modRevision", put.modRevision());
-                }
-                case DELETE -> json.writeNumberField("deleted", result.deleted(i) ? 1 : 0);
-                case GET -> Json.keyValue(json, found.orElseThrow(), true);
-                case INCR -> json.writeNumberField("value", result.number(i));
-                case DELETE_PREFIX -> json.writeNumberField("deleted", result.deletedKeys(i));
-                case LIST -> {
-                    json.writeArrayFieldStart("items");
-                    for (KeyValue item : result.list(i).items()) {
-                        json.writeStartObject();
-                        Json.keyValue(json, item, true);
-                        json.writeEndObject();
-                    }
-                    json.writeEndArray();
-                    json.writeNumberField("count", result.list(i).count());
-                }
-            }
-            json.writeEndObject();
         }
-        json.writeEndArray();
+    }
+
+    private static String value(JsonObject entry) {
+        return Table.value(bytes(entry, "value", "encoding"));
+    }
+
+    private static byte[] bytes(JsonObject entry, String field, String encodingField) {
+        return entry.text(encodingField).equals("base64")
+                ? entry.base64(field)
+                : entry.text(field).getBytes(UTF_8);
     }
 }

@@ -76,6 +76,6 @@ public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly)
             return List.of();
         }
         String text = Values.text(entry);
-        return text == null ? List.of(Table.binary(entry)) : List.of(text.split("\n", -1));
+        return text == null ? List.of(Table.binary(entry.valueBytes())) : List.of(text.split("\n", -1));
     }
 }

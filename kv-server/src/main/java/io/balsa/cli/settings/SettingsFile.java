@@ -1,7 +1,7 @@
 package io.balsa.cli.settings;
 
 import io.balsa.cli.support.Typos;
-import io.balsa.text.TextFile;
+import io.balsa.client.internal.support.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

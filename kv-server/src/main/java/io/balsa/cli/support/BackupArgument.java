@@ -11,7 +11,7 @@ public record BackupArgument(String argument) {
     public BackupReader open(@Nullable StandardStreams streams) throws IOException {
         return argument.equals("-")
                 ? new BackupReader(Objects.requireNonNull(streams).in())
-                : BackupReader.open(RawArguments.file(argument));
+                : BackupReader.open(Arguments.file(argument));
     }
 
     /** Returns the name for messages. */

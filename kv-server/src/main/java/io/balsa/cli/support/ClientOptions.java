@@ -6,8 +6,8 @@ import io.balsa.client.Consistency;
 import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.support.TextFile;
 import io.balsa.text.FileTarget;
-import io.balsa.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,7 +179,7 @@ public final class ClientOptions {
      * unset.
      */
     private static @Nullable Path file(@Nullable String name) {
-        return name == null || name.isEmpty() ? null : RawArguments.file(name);
+        return name == null || name.isEmpty() ? null : Arguments.file(name);
     }
 
     public List<String> endpoints() {

@@ -3,7 +3,9 @@ package io.balsa.cli.support;
 import io.balsa.client.KeyValue;
 import io.balsa.client.internal.support.Utf8;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -52,14 +54,17 @@ public final class Table {
 
     /** Formats the start of a value for a single line. */
     public static String value(KeyValue entry) {
-        return Utf8.isValid(entry.valueBytes()) ? cell(entry.valueText(), VALUE_CHARS_MAX) : binary(entry);
+        return value(entry.valueBytes());
+    }
+
+    public static String value(byte[] value) {
+        return Utf8.isValid(value) ? cell(new String(value, StandardCharsets.UTF_8), VALUE_CHARS_MAX) : binary(value);
     }
 
     /** Describes a binary value by its size and first bytes. */
-    public static String binary(KeyValue entry) {
-        int size = entry.value().remaining();
-        byte[] start = new byte[Math.min(size, HEX_BYTES_MAX)];
-        entry.value().get(start);
+    public static String binary(byte[] value) {
+        int size = value.length;
+        byte[] start = Arrays.copyOf(value, Math.min(size, HEX_BYTES_MAX));
         return "(binary, " + size + (size == 1 ? " byte: " : " bytes: ")
                 + HexFormat.of().formatHex(start) + (size > start.length ? "…)" : ")");
     }

@@ -1,9 +1,9 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.Progress;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
@@ -45,7 +45,7 @@ final class BackupExport {
         try (ExternalSort changes = new ExternalSort()) {
             BackupExport export = new BackupExport(prefix, changes, progress, out);
             try (BackupReader backup = source.open(streams)) {
-                backup.replay(RawArguments.file(source.name()), export::collect);
+                backup.replay(Arguments.file(source.name()), export::collect);
             } catch (UncheckedIOException unwritable) {
                 throw unwritable.getCause();
             } catch (IOException unusable) {

@@ -2,10 +2,10 @@ package io.balsa.cli.transfer;
 
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.etcd.Gateway;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClientOptions;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.client.internal.net.TlsFiles;
-import io.balsa.text.TextFile;
+import io.balsa.client.internal.support.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class EtcdOptions {
     }
 
     private static @Nullable Path file(@Nullable String name) {
-        Path path = name == null ? null : RawArguments.file(name);
+        Path path = name == null ? null : Arguments.file(name);
         require(path == null || (Files.isReadable(path) && !Files.isDirectory(path)), "cannot read " + name);
         return path;
     }

@@ -1,11 +1,11 @@
 package io.balsa.cli.transfer;
 
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.OutputArgument;
 import io.balsa.cli.support.Progress;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.Revision;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
@@ -86,7 +86,7 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private Path target() throws IOException {
-        Path file = RawArguments.file(name);
+        Path file = Arguments.file(name);
         if (name.equals("-")) {
             return file;
         }
@@ -94,7 +94,7 @@ public final class ExportCommand extends ClientCommand {
             throw new IllegalArgumentException(name + " is not a regular file; use --prefix to select keys, and omit"
                     + " FILE to write to standard output");
         }
-        Path source = backup == null ? null : RawArguments.file(backup);
+        Path source = backup == null ? null : Arguments.file(backup);
         if (source != null && Files.exists(source) && Files.exists(file) && Files.isSameFile(source, file)) {
             throw new IllegalArgumentException(name + " is the backup itself; choose another file for the export");
         }

@@ -4,12 +4,12 @@ import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.SplitOptions;
 import io.balsa.cli.plan.WritePlan;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
@@ -141,7 +141,7 @@ public final class ImportCommand extends ClientCommand {
         if (name.equals("-")) {
             return Objects.requireNonNull(streams).in();
         }
-        Path path = RawArguments.file(name);
+        Path path = Arguments.file(name);
         if (Files.isDirectory(path) || !Files.isReadable(path)) {
             String reason = Files.isDirectory(path) ? "it is a directory" : "permission denied";
             throw new IllegalArgumentException(

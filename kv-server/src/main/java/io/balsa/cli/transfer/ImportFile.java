@@ -9,11 +9,11 @@ import io.balsa.api.keys.KeyService;
 import io.balsa.cli.support.Progress;
 import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Key;
-import io.balsa.text.TextFile;
 import java.io.CharConversionException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -58,7 +58,7 @@ final class ImportFile implements Closeable {
      * @throws InvalidFileException at the first problem
      */
     void load(InputStream bytes) throws IOException {
-        try (JsonParser json = JSON.createParser(TextFile.reader(Compression.reject(bytes)))) {
+        try (JsonParser json = JSON.createParser(ImportText.of(Compression.reject(bytes)))) {
             JsonInput in = new JsonInput(json);
             try {
                 parse(in);
@@ -68,15 +68,22 @@ final class ImportFile implements Closeable {
                         problem.startsWith("Unexpected end-of-input")
                                 ? "the file is truncated: it ends inside a JSON value"
                                 : "invalid JSON: " + problem);
-            } catch (CharConversionException encoding) {
-                throw new InvalidFileException(
-                        "line " + json.currentLocation().getLineNr() + ": " + encoding.getMessage());
+            } catch (CharacterCodingException malformed) {
+                throw notText(json.currentLocation().getLineNr());
             }
+        } catch (CharConversionException unsupportedEncoding) {
+            throw notText(1);
         }
         // Keys in strictly ascending order cannot repeat, so the search for duplicates is skipped for them. This is the
         // usual case, because Balsa, etcd and Consul all export in key order.
         repeats = ascending ? repeats : Duplicates.find(spool);
         warnOfChanges();
+    }
+
+    /** The decoder reads ahead of the parser, so the line is a lower bound. */
+    private static InvalidFileException notText(int line) {
+        return new InvalidFileException("line " + line
+                + " or a later one is not UTF-8 text; save the file as UTF-8, and check that it is not truncated");
     }
 
     private void parse(JsonInput in) throws IOException {

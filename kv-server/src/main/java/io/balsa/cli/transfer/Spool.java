@@ -1,6 +1,6 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Arguments;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -41,7 +41,7 @@ final class Spool implements Closeable {
 
     private static Path directory() {
         String chosen = System.getenv().getOrDefault("TMPDIR", "");
-        return RawArguments.file(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
+        return Arguments.file(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
     }
 
     private static IOException unwritable(IOException cause) {

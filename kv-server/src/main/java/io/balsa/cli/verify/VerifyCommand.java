@@ -1,13 +1,13 @@
 package io.balsa.cli.verify;
 
 import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.OptionRange;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.Consistency;
@@ -132,7 +132,7 @@ public final class VerifyCommand extends ClusterCommand {
         if (hook != null) {
             Platform.CURRENT.requireShell("--hook");
         }
-        ResultFiles wanted = report == null ? null : new ResultFiles(RawArguments.file(report));
+        ResultFiles wanted = report == null ? null : new ResultFiles(Arguments.file(report));
         if (wanted != null) {
             wanted.create();
         }
@@ -165,7 +165,7 @@ public final class VerifyCommand extends ClusterCommand {
         ResultFiles evidence = wanted;
         if (evidence == null && result.verdict() != VerifyResult.Verdict.NO_VIOLATION) {
             directory = DIRECTORY.format(Instant.now());
-            evidence = new ResultFiles(RawArguments.file(directory));
+            evidence = new ResultFiles(Arguments.file(directory));
             evidence.create();
         }
         if (evidence != null) {

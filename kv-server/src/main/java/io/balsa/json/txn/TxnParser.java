@@ -46,26 +46,17 @@ public final class TxnParser {
 
     private final JsonParser json;
     private final int valueBytesMax;
-    private final int totalBytesMax;
     private final Set<Key> writtenInBranch = new HashSet<>();
-    private long totalBytes;
 
-    private TxnParser(JsonParser json, int valueBytesMax, int totalBytesMax) {
+    private TxnParser(JsonParser json, int valueBytesMax) {
         this.json = json;
         this.valueBytesMax = valueBytesMax;
-        this.totalBytesMax = totalBytesMax;
     }
 
-    /**
-     * Parses the entire input of {@code json} as one transaction.
-     *
-     * @param totalBytesMax the limit for the combined size of all values. Limiting the document is not enough, because
-     *     values are stored as UTF-8 and can be larger than a UTF-16 document that contains them
-     */
-    public static Command.Txn parse(JsonParser json, int valueBytesMax, int totalBytesMax)
-            throws IOException, InvalidJsonException {
+    /** Parses the entire input of {@code json} as one transaction. */
+    public static Command.Txn parse(JsonParser json, int valueBytesMax) throws IOException, InvalidJsonException {
         try {
-            return new TxnParser(json, valueBytesMax, totalBytesMax).document();
+            return new TxnParser(json, valueBytesMax).document();
         } catch (JsonProcessingException error) {
             // Jackson gives no location when one of its own limits is exceeded.
             var location = Objects.requireNonNullElse(error.getLocation(), json.currentLocation());
@@ -282,9 +273,7 @@ public final class TxnParser {
 
     private ByteBuffer value(JsonFields fields) throws InvalidJsonException {
         byte[] value = decoded(fields, "value", "encoding");
-        totalBytes += value.length;
         fields.checkSize("the value", value.length, valueBytesMax);
-        fields.checkSize("the transaction", totalBytes, totalBytesMax);
         return ByteBuffer.wrap(value);
     }
 

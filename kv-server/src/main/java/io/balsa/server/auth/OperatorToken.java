@@ -4,6 +4,7 @@ import static io.balsa.logging.ServerLog.LOG;
 
 import io.balsa.admission.auth.Tokens;
 import io.balsa.audit.AuditEntry;
+import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
@@ -19,7 +20,6 @@ import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.text.TextFile;
 import io.balsa.tls.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;

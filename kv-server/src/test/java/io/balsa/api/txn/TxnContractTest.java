@@ -9,7 +9,6 @@ import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Response;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -226,20 +225,6 @@ class TxnContractTest {
                 .isEqualTo(TestServer.OTHER_URL + "/v1/kv/t/");
         server.node.refuse(Refusal.NOT_KNOWN_TO_ALL, InProcessNode.OWN);
         assertThat(txn("{'then':[]}").code()).isEqualTo("not_known_to_all");
-    }
-
-    /** As curl sends a file that some editors on Windows have saved. */
-    @Test
-    void utf16BodyIsAcceptedAndLimitedByItsUtf8Size() {
-        String body =
-                "{\"then\":[{\"put\":{\"key\":\"t/1\",\"value\":\"%s\"}},{\"put\":{\"key\":\"t/2\",\"value\":\"%<s\"}}]}";
-        assertThat(server.send("POST", "/v1/txn", body.formatted("字").getBytes(StandardCharsets.UTF_16LE))
-                        .status())
-                .isEqualTo(200);
-        // In UTF-8 each of these characters takes a byte more.
-        byte[] large = body.formatted("字".repeat(340_000)).getBytes(StandardCharsets.UTF_16LE);
-        assertThat(large).hasSizeLessThan(TxnService.BYTES_MAX);
-        assertThat(server.send("POST", "/v1/txn", large).code()).isEqualTo("too_large");
     }
 
     @Test

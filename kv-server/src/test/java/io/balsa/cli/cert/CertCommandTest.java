@@ -7,7 +7,6 @@ import io.balsa.cli.Terminal;
 import io.balsa.testkit.NamedPipe;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -188,7 +187,7 @@ final class CertCommandTest {
             }
             attributes.put(file, Files.readAttributes(file, "unix:uid,gid,mode"));
         }
-        Files.writeString(file("ca-key.pem"), Files.readString(file("ca-key.pem")), StandardCharsets.UTF_16);
+        Files.writeString(file("ca-key.pem"), "\uFEFF" + Files.readString(file("ca-key.pem")));
         assertThat(cert("--renew", "n1")).as(terminal.err()).isZero();
         for (var before : attributes.entrySet()) {
             assertThat(Files.readAttributes(before.getKey(), "unix:uid,gid,mode"))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code balsa txn}: what people save is understood, or the message says where it is wrong. */
 final class TxnCommandTest {
@@ -37,11 +37,6 @@ final class TxnCommandTest {
               "else": [{"get": {"key": "a"}}, {"get": {"key": "b"}}]
             }
             """;
-    private static final String SENT = "{\"if\":[{\"key\":\"a\",\"modRevision\":57},{\"key\":\"é\",\"exists\":false}],"
-            + "\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}},"
-            + "{\"put\":{\"key\":\"b\",\"value\":\"/w==\",\"encoding\":\"base64\",\"lease\":1233}},"
-            + "{\"delete\":{\"key\":\"c\"}},{\"incr\":{\"key\":\"n\",\"by\":-1}}],"
-            + "\"else\":[{\"get\":{\"key\":\"a\"}},{\"get\":{\"key\":\"b\"}}]}";
     private static final String THEN = "{\"succeeded\":true,\"revision\":58,\"results\":["
             + "{\"key\":\"a\",\"version\":2,\"createRevision\":5,\"modRevision\":58},"
             + "{\"key\":\"b\",\"version\":1,\"createRevision\":58,\"modRevision\":58},{\"deleted\":0},{\"value\":41}]}";
@@ -93,7 +88,7 @@ final class TxnCommandTest {
     @Test
     void thenBranchExitsWithZeroAndPrintsEachResult() {
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isZero();
-        assertThat(seen).containsExactly(SENT);
+        assertThat(seen).containsExactly(FILE);
         assertThat(text(out)).isEqualTo("""
                 then at revision 58
                 put     a  updated
@@ -124,20 +119,38 @@ final class TxnCommandTest {
         assertThat(text(out)).isEqualTo(ELSE + "\n");
     }
 
+    @Test
+    void fileIsSentWithoutItsByteOrderMark(@TempDir Path directory) throws IOException {
+        String text = FILE.replace("\n", "\r\n");
+        Path file = Files.writeString(directory.resolve("été.json"), "\uFEFF" + text);
+        assertThat(run(new byte[0], file.toString())).as(text(err)).isZero();
+        assertThat(seen).containsExactly(text);
+    }
+
     @ParameterizedTest
-    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true", "UTF-16BE, false"
-    })
-    void fileEncodingAndLineEndingsDoNotAffectTheRequest(String encoding, boolean mark, @TempDir Path directory)
-            throws IOException {
-        for (String lineEnd : List.of("\n", "\r\n")) {
-            for (String end : List.of("", lineEnd, lineEnd + "  " + lineEnd + lineEnd)) {
-                String text = (mark ? "\uFEFF" : "") + FILE.strip().replace("\n", lineEnd) + end;
-                Path file = directory.resolve("été.json");
-                Files.write(file, text.getBytes(Charset.forName(encoding)));
-                assertThat(run(new byte[0], file.toString())).as(text(err)).isZero();
-            }
-        }
-        assertThat(seen).hasSize(6).containsOnly(SENT);
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    void fileInUtf16IsRejected(String encoding, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("txn.json"), FILE, Charset.forName(encoding));
+        assertThat(run(new byte[0], file.toString())).isEqualTo(2);
+        assertThat(text(err)).isEqualTo("balsa: " + file + ": line 1 is not UTF-8 text; save the file as UTF-8\n");
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void missingKeyKeepsTheResultsInOrder() {
+        answer = ("{'succeeded':false,'revision':60,'results':[null,{'key':'b','value':'/w==','encoding':'base64'}]}")
+                .replace('\'', '"');
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isEqualTo(3);
+        assertThat(text(out)).endsWith("get  a  no such key\nget  b  (binary, 1 byte: ff)\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<html>Welcome</html>", "{}"})
+    void foreignResponseIsNotTakenForAFailedCondition(String page) {
+        answer = page;
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8), "--timeout", "2s"))
+                .isNotIn(0, 3);
+        assertThat(text(out)).isEmpty();
     }
 
     @Test
@@ -204,8 +217,7 @@ final class TxnCommandTest {
     void invalidUtf8IsReportedWithItsLineNumber() {
         assertThat(run("{\n\"then\": [{\"get\": {\"key\": \"é\"}}]}".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo(2);
-        assertThat(text(err))
-                .isEqualTo("balsa: standard input: line 2: the byte 0xE9 is not valid UTF-8; save the file as UTF-8\n");
+        assertThat(text(err)).isEqualTo("balsa: standard input: line 2 is not UTF-8 text; save the file as UTF-8\n");
     }
 
     @Test

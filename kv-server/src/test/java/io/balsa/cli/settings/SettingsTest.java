@@ -72,13 +72,18 @@ class SettingsTest {
     }
 
     @Test
-    void configFileIsReadInAnyEncodingAndLineEnding() throws Exception {
+    void configFileInUtf16IsRejected() {
+        for (Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            assertThatThrownBy(() -> read(GOOD, charset, Map.of()))
+                    .hasMessageEndingWith(": line 1 is not UTF-8 text; save the file as UTF-8");
+        }
+    }
+
+    @Test
+    void configFileIsReadWithAByteOrderMarkAndAnyLineEnding() throws Exception {
         String expected = "/var/lib/balsa|kon # tiki |12|true";
         assertThat(read(GOOD)).isEqualTo(expected);
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertThat(read("\uFEFF" + GOOD.replace("\n", "\r\n"), charset, Map.of()))
-                    .isEqualTo(expected);
-        }
+        assertThat(read("\uFEFF" + GOOD.replace("\n", "\r\n"))).isEqualTo(expected);
         assertThat(read(GOOD.replace("\n", "\r"))).isEqualTo(expected);
         assertThat(read(GOOD.replace("=", "\u00a0=\u00a0"))).isEqualTo(expected);
         assertThat(read(GOOD.replace("data-dir", "--data-dir").stripTrailing())).isEqualTo(expected);

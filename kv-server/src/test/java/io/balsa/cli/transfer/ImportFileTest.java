@@ -129,10 +129,24 @@ final class ImportFileTest {
     }
 
     @Test
-    void aWrongEncodingIsReportedAtItsLineFarIntoTheFile() {
+    void aWrongEncodingIsReportedShortlyBeforeItsLine() {
         byte[] latin1 = (line("a", "x").repeat(5_000) + line("b", "grüße")).getBytes(ISO_8859_1);
         assertThatThrownBy(() -> load(latin1))
-                .hasMessage("line 5001: the byte 0xFC is not valid UTF-8; save the file as UTF-8");
+                .hasMessageMatching(
+                        "line (4[89]..|500[01]) or a later one is not UTF-8 text; save the file as UTF-8.*");
+    }
+
+    /** Jackson alone would read the overlong forms as an 'a', and replace the unpaired surrogate. */
+    @ParameterizedTest
+    @CsvSource({"UTF-8, c1a1", "UTF-8, e081a1", "UTF-8, eda080", "UTF-8, f4908080", "UTF-16LE, 00dc"})
+    void malformedTextIsNeitherAcceptedNorReplaced(String charset, String hex) {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        file.writeBytes("{\"key\":\"a\",\"value\":\"".getBytes(Charset.forName(charset)));
+        file.writeBytes(HexFormat.of().parseHex(hex));
+        file.writeBytes("\"}".getBytes(Charset.forName(charset)));
+        assertThatThrownBy(() -> load(file.toByteArray()))
+                .isInstanceOf(InvalidFileException.class)
+                .hasMessageContaining("is not UTF-8 text");
     }
 
     @Test

@@ -32,8 +32,6 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class OperatorTokenTest {
     private static final String GIVEN = "the-operators-token-from-a-secret";
@@ -147,12 +145,19 @@ class OperatorTokenTest {
         assertThat(node.access().userOf(Tokens.credential(GIVEN))).isEqualTo("operator");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void operatorTokenFileIsReadInAnyEncodingAndLineEnding(String charset) throws Exception {
+    @Test
+    void operatorTokenFileInUtf16IsRejected() throws Exception {
+        Path file = file(GIVEN, StandardCharsets.UTF_16);
+        assertThatThrownBy(() -> token(file, false))
+                .isInstanceOf(IOException.class)
+                .hasMessage(file + ": line 1 is not UTF-8 text; save the file as UTF-8");
+    }
+
+    @Test
+    void operatorTokenFileIsReadWithAByteOrderMarkAndCrLf() throws Exception {
         node.becomeLeader();
         token(null, true).poll();
-        token(file("\uFEFF" + GIVEN + "\r\n", Charset.forName(charset)), false).poll();
+        token(file("\uFEFF" + GIVEN + "\r\n", StandardCharsets.UTF_8), false).poll();
         assertThat(node.access().userOf(Tokens.credential(GIVEN))).isEqualTo("operator");
     }
 

@@ -1,9 +1,8 @@
 package io.balsa.client.internal.net;
 
+import io.balsa.client.internal.support.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,15 +15,13 @@ final class TokenFile {
     /** Valid tokens: visible ASCII characters without whitespace. */
     private static final Pattern TOKEN = Pattern.compile("[\\x21-\\x7e]{1," + CHARS_MAX + "}");
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private TokenFile() {}
 
     static boolean isToken(String text) {
         return TOKEN.matcher(text).matches();
     }
 
-    /** Reads the token, tolerating surrounding whitespace, a byte-order mark and UTF-16. */
+    /** Reads the token, tolerating surrounding whitespace and a byte-order mark. */
     static String read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
@@ -34,8 +31,12 @@ final class TokenFile {
         } catch (IOException unreadable) {
             throw new IOException("cannot read " + file + ": " + unreadable, unreadable);
         }
-        String text = new String(bytes, charset(bytes));
-        text = (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).strip();
+        String text;
+        try {
+            text = TextFile.decode(bytes, file.toString()).strip();
+        } catch (IllegalArgumentException notText) {
+            throw new IOException(notText.getMessage(), notText);
+        }
         if (text.isEmpty()) {
             throw new IOException(file + " is empty; it should contain a token");
         }
@@ -43,17 +44,5 @@ final class TokenFile {
             throw new IOException(file + " contains an invalid token: expected ASCII characters without whitespace");
         }
         return text;
-    }
-
-    /** Detects UTF-16 by its byte-order mark or by the zero byte of the first ASCII character. */
-    private static Charset charset(byte[] bytes) {
-        int first = bytes.length < 2 ? 1 : bytes[0];
-        int second = bytes.length < 2 ? 1 : bytes[1];
-        if (first == 0 || (first == (byte) 0xfe && second == (byte) 0xff)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return second == 0 || (first == (byte) 0xff && second == (byte) 0xfe)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
     }
 }

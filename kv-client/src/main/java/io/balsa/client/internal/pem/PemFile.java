@@ -2,7 +2,6 @@ package io.balsa.client.internal.pem;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -50,7 +49,8 @@ public record PemFile(Path path, String text, @Nullable String readError) {
                 return new PemFile(
                         path, "", path + " is larger than " + (BYTES_MAX >> 20) + " MiB, the limit for a PEM file");
             }
-            return new PemFile(path, decode(Files.readAllBytes(path)), null);
+            // The blocks are ASCII. Other bytes are ignored around them, and corrupt a block that contains them.
+            return new PemFile(path, new String(Files.readAllBytes(path), StandardCharsets.US_ASCII), null);
         } catch (NoSuchFileException missing) {
             return new PemFile(path, "", path + " does not exist");
         } catch (AccessDeniedException denied) {
@@ -88,13 +88,6 @@ public record PemFile(Path path, String text, @Nullable String readError) {
         return certificates;
     }
 
-    /** Decodes the file. PEM blocks are ASCII, but some Windows editors and shells save them as UTF-16. */
-    private static String decode(byte[] bytes) {
-        int first = bytes.length < 2 ? 0 : Byte.toUnsignedInt(bytes[0]) << 8 | Byte.toUnsignedInt(bytes[1]);
-        Charset charset = first == 0xfeff || first == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
-        return new String(bytes, charset);
-    }
-
     /** Returns all blocks. Throws if the file is unreadable, truncated or has no block. */
     List<Block> blocks() throws IOException {
         if (readError != null) {
@@ -116,7 +109,8 @@ public record PemFile(Path path, String text, @Nullable String readError) {
             begin = text.indexOf(BEGIN, end + endLine.length());
         }
         if (blocks.isEmpty()) {
-            throw new IOException(path + " is not a PEM file: it has no line like -----BEGIN CERTIFICATE-----");
+            throw new IOException(
+                    path + " is not a PEM file: it has no line like -----BEGIN CERTIFICATE----- in ASCII or UTF-8");
         }
         return blocks;
     }

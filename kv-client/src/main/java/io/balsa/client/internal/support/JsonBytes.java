@@ -46,25 +46,22 @@ public final class JsonBytes {
         reserve(utf8.length + 2);
         put('"');
         int copied = 0;
-        int at = 0;
-        while (at < utf8.length) {
+        boolean isAscii = true;
+        for (int at = 0; at < utf8.length; at++) {
             byte b = utf8[at];
-            if (b >= ' ' && b != '"' && b != '\\') {
-                at++;
-            } else if (b < 0) {
-                int size = Utf8.sequence(utf8, at, utf8.length);
-                if (size == 0) {
+            if (b < 0) {
+                if (isAscii && !Utf8.isValid(utf8, at, utf8.length)) {
                     length = begin;
                     return false;
                 }
-                at += size;
-            } else {
+                isAscii = false;
+            } else if (b < ' ' || b == '"' || b == '\\') {
                 copy(utf8, copied, at);
                 escape(b);
-                copied = ++at;
+                copied = at + 1;
             }
         }
-        copy(utf8, copied, at);
+        copy(utf8, copied, utf8.length);
         if (length - begin - 1 > bytesMax) {
             length = begin;
             return false;

@@ -8,12 +8,12 @@ import io.balsa.cli.files.SizeLimit;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClientBuilder;
@@ -100,8 +100,7 @@ public final class PullCommand extends ClusterCommand {
     @Override
     public Integer call() throws InterruptedException {
         validate();
-        // A child process receives the path in the locale's encoding.
-        Path path = hooks.isEmpty() ? RawArguments.file(directory) : new RawArguments.Directory().convert(directory);
+        Path path = Arguments.file(directory);
         ClientBuilder builder = options.builder()
                 .consistency(Consistency.LINEARIZABLE)
                 .followReplacement(watch)

@@ -11,11 +11,11 @@ import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.PrefixGuard;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
+import io.balsa.cli.support.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
-import io.balsa.cli.support.RawArguments;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
@@ -128,7 +128,7 @@ public final class PushCommand extends ClientCommand {
     private void prepare(
             BalsaClient client, FilePrefix target, Exclusions exclusions, WritePlan plan, PlanWriter writer)
             throws IOException {
-        SourceDirectory source = SourceDirectory.read(RawArguments.file(directory), target, exclusions, tracked);
+        SourceDirectory source = SourceDirectory.read(Arguments.file(directory), target, exclusions, tracked);
         if (prune) {
             requirePresent(source.absentPaths());
         }

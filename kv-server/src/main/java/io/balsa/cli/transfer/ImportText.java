@@ -1,0 +1,69 @@
+package io.balsa.cli.transfer;
+
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.io.Reader;
+import java.nio.charset.Charset;
+
+/**
+ * The text of an imported file. Jackson detects the encoding, but the JDK decodes it, because Jackson accepts overlong
+ * UTF-8 and replaces malformed UTF-16.
+ */
+final class ImportText extends Reader {
+    private static final int DETECTED_BYTES = 4;
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    private final Reader in;
+    private char previous = '\n';
+
+    private ImportText(Reader in) {
+        this.in = in;
+    }
+
+    /** Returns a reader that throws {@link java.nio.charset.CharacterCodingException} shortly before a malformed byte. */
+    static Reader of(InputStream file) throws IOException {
+        byte[] first = file.readNBytes(DETECTED_BYTES);
+        PushbackInputStream all = new PushbackInputStream(file, DETECTED_BYTES);
+        all.unread(first);
+        IOContext context = new IOContext(
+                StreamReadConstraints.defaults(),
+                StreamWriteConstraints.defaults(),
+                ErrorReportConfiguration.defaults(),
+                new BufferRecycler(),
+                ContentReference.unknown(),
+                false);
+        String encoding = new ByteSourceJsonBootstrapper(context, first, 0, first.length)
+                .detectEncoding()
+                .getJavaName();
+        return new ImportText(
+                new InputStreamReader(all, Charset.forName(encoding).newDecoder()));
+    }
+
+    /** Turns a byte-order mark into a space at the start of any line, because the file may be a concatenation. */
+    @Override
+    public int read(char[] chars, int from, int length) throws IOException {
+        int count = in.read(chars, from, length);
+        for (int i = from; i < from + count; i++) {
+            if (chars[i] == BYTE_ORDER_MARK && (previous == '\n' || previous == '\r')) {
+                chars[i] = ' ';
+            } else {
+                previous = chars[i];
+            }
+        }
+        return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}
