@@ -13,7 +13,6 @@ import java.io.CharConversionException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,8 +22,11 @@ import java.util.function.Consumer;
 final class ImportFile implements Closeable {
     static final String FORMATS = "the output of balsa export, etcdctl get -w json or consul kv export";
 
-    private static final String NOT_JSON = "the file does not start with a JSON object or array; expected " + FORMATS
-            + ". Without -w json, etcdctl prints text that does not show where a value ends";
+    private static final String NOT_JSON = "the file does not start with a JSON object or array in UTF-8; expected "
+            + FORMATS + ". Without -w json, etcdctl prints text that does not show where a value ends";
+
+    private static final String NOT_TEXT =
+            "this is not UTF-8 text; save the file as UTF-8, and check that it is not truncated";
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -64,26 +66,21 @@ final class ImportFile implements Closeable {
                 parse(in);
             } catch (JsonProcessingException syntax) {
                 String problem = SyntaxErrors.describe(syntax);
+                if (problem.contains("CTRL-CHAR, code 0)")) { // See ImportText.
+                    throw in.invalid(NOT_TEXT);
+                }
                 throw in.invalid(
                         problem.startsWith("Unexpected end-of-input")
                                 ? "the file is truncated: it ends inside a JSON value"
                                 : "invalid JSON: " + problem);
-            } catch (CharacterCodingException malformed) {
-                throw notText(json.currentLocation().getLineNr());
             }
         } catch (CharConversionException unsupportedEncoding) {
-            throw notText(1);
+            throw new InvalidFileException("line 1: " + NOT_TEXT);
         }
         // Keys in strictly ascending order cannot repeat, so the search for duplicates is skipped for them. This is the
         // usual case, because Balsa, etcd and Consul all export in key order.
         repeats = ascending ? repeats : Duplicates.find(spool);
         warnOfChanges();
-    }
-
-    /** The decoder reads ahead of the parser, so the line is a lower bound. */
-    private static InvalidFileException notText(int line) {
-        return new InvalidFileException("line " + line
-                + " or a later one is not UTF-8 text; save the file as UTF-8, and check that it is not truncated");
     }
 
     private void parse(JsonInput in) throws IOException {

@@ -13,6 +13,8 @@ import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 
 /**
  * The text of an imported file. Jackson detects the encoding, but the JDK decodes it, because Jackson accepts overlong
@@ -29,7 +31,10 @@ final class ImportText extends Reader {
         this.in = in;
     }
 
-    /** Returns a reader that throws {@link java.nio.charset.CharacterCodingException} shortly before a malformed byte. */
+    /**
+     * Returns the text, with a NUL for each malformed sequence. JSON allows no NUL, so the parser rejects it at its
+     * position, whereas a decoder that throws loses the text before the error.
+     */
     static Reader of(InputStream file) throws IOException {
         byte[] first = file.readNBytes(DETECTED_BYTES);
         PushbackInputStream all = new PushbackInputStream(file, DETECTED_BYTES);
@@ -44,8 +49,11 @@ final class ImportText extends Reader {
         String encoding = new ByteSourceJsonBootstrapper(context, first, 0, first.length)
                 .detectEncoding()
                 .getJavaName();
-        return new ImportText(
-                new InputStreamReader(all, Charset.forName(encoding).newDecoder()));
+        CharsetDecoder decoder = Charset.forName(encoding)
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith("\0");
+        return new ImportText(new InputStreamReader(all, decoder));
     }
 
     /** Turns a byte-order mark into a space at the start of any line, because the file may be a concatenation. */

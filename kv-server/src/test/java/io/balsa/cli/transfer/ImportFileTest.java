@@ -129,11 +129,10 @@ final class ImportFileTest {
     }
 
     @Test
-    void aWrongEncodingIsReportedShortlyBeforeItsLine() {
+    void aWrongEncodingIsReportedAtItsLineFarIntoTheFile() {
         byte[] latin1 = (line("a", "x").repeat(5_000) + line("b", "grüße")).getBytes(ISO_8859_1);
         assertThatThrownBy(() -> load(latin1))
-                .hasMessageMatching(
-                        "line (4[89]..|500[01]) or a later one is not UTF-8 text; save the file as UTF-8.*");
+                .hasMessageStartingWith("line 5001, column 24: this is not UTF-8 text; save the file as UTF-8");
     }
 
     /** Jackson alone would read the overlong forms as an 'a', and replace the unpaired surrogate. */
@@ -147,6 +146,17 @@ final class ImportFileTest {
         assertThatThrownBy(() -> load(file.toByteArray()))
                 .isInstanceOf(InvalidFileException.class)
                 .hasMessageContaining("is not UTF-8 text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa.jsonl", "etcd.json", "consul.json"})
+    void malformedByteIsRejectedAnywhere(String name) {
+        byte[] sample = Samples.read(name).getBytes(UTF_8);
+        for (int at = 0; at < sample.length; at++) {
+            byte[] corrupt = sample.clone();
+            corrupt[at] = (byte) 0xc0;
+            assertThatThrownBy(() -> load(corrupt)).as("byte %d", at).isInstanceOf(InvalidFileException.class);
+        }
     }
 
     @Test
