@@ -5,6 +5,7 @@ package io.balsa.client;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
 public final class JsonTxn {
     private JsonTxn() {}
 

@@ -138,7 +138,7 @@ final class TxnCommandTest {
 
     @Test
     void missingKeyKeepsTheResultsInOrder() {
-        answer = ("{'succeeded':false,'revision':60,'results':[null,{'key':'b','value':'/w==','encoding':'base64'}]}")
+        answer = "{'succeeded':false,'revision':60,'results':[null,{'key':'b','value':'/w==','encoding':'base64'}]}"
                 .replace('\'', '"');
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isEqualTo(3);
         assertThat(text(out)).endsWith("get  a  no such key\nget  b  (binary, 1 byte: ff)\n");

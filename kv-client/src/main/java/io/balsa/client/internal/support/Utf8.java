@@ -6,7 +6,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and encodes UTF-8 with the JDK's coders, which report the errors that {@link String} replaces. */
@@ -49,7 +48,9 @@ public final class Utf8 {
     private static byte @Nullable [] encode(CharBuffer chars) {
         try {
             ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(chars);
-            return Arrays.copyOf(encoded.array(), encoded.limit());
+            byte[] bytes = new byte[encoded.remaining()];
+            encoded.get(bytes);
+            return bytes;
         } catch (CharacterCodingException unpairedSurrogate) {
             return null;
         }
