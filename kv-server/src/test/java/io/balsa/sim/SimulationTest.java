@@ -77,9 +77,9 @@ class SimulationTest {
 
     @Test
     @Tag("extended")
-    void aDivergedLearnerIsDetectedOnceItHasSlowlyCaughtUp() {
-        Simulation.Result result = Simulation.run(7_312_578, FrozenRuns.features(13_000_000_000L));
-        assertThat(result.counts()).containsKeys("divergence detected", "write", "read");
+    void aDivergedMemberIsDetectedOnceItHasSlowlyCaughtUp() {
+        assertThat(FrozenRuns.run(13_000_100_061L).counts())
+                .containsKeys("divergence detection waited for a slow member", "divergence detected", "write", "read");
     }
 
     @Test
@@ -97,7 +97,7 @@ class SimulationTest {
     @Test
     @Tag("extended")
     void writesResumeOnceTheMajorityHasCaughtUp() {
-        assertThat(FrozenRuns.run(971_000_414).counts())
+        assertThat(FrozenRuns.run(13_000_100_025L).counts())
                 .containsKeys("recovery waited for replication", "chunk stored");
     }
 
