@@ -335,8 +335,10 @@
             </includes>
             <excludes>
               <exclude>io.balsa.spring.internal</exclude>
-              <!-- japicmp mistakes a new annotation element with a default for an abstract method. -->
-              <exclude>io.balsa.spring.LeaderOnly#timeout()</exclude>
+              <!-- Removed on purpose: these records have only their canonical constructors. -->
+              <exclude>io.balsa.spring.BalsaProperties#BalsaProperties(java.util.List,java.lang.String,java.nio.file.Path,java.time.Duration,io.balsa.client.Consistency,io.balsa.spring.BalsaProperties$Tls)</exclude>
+              <exclude>io.balsa.spring.BalsaProperties$Tls#BalsaProperties$Tls(java.nio.file.Path,java.nio.file.Path,java.nio.file.Path)</exclude>
+              <exclude>io.balsa.spring.ElectionProperties#ElectionProperties(boolean,java.lang.String,java.time.Duration,java.lang.String,java.time.Duration)</exclude>
             </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>

@@ -7,7 +7,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.propertyeditors.PathEditor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
@@ -36,30 +35,6 @@ public record BalsaProperties(
         @DefaultValue("true") boolean followReplacement,
         @DefaultValue("true") boolean writeSessions) {
 
-    /** Binds the properties. */
-    @ConstructorBinding
-    public BalsaProperties {}
-
-    /**
-     * Creates the properties of a client that follows a replacement and uses write sessions.
-     *
-     * @param endpoints the server URLs
-     * @param token the authentication token
-     * @param tokenFile the file with the authentication token
-     * @param deadline the timeout of each call
-     * @param consistency the consistency level of reads
-     * @param tls the TLS settings
-     */
-    public BalsaProperties(
-            List<String> endpoints,
-            @Nullable String token,
-            @Nullable Path tokenFile,
-            Duration deadline,
-            Consistency consistency,
-            Tls tls) {
-        this(endpoints, token, tokenFile, deadline, consistency, tls, true, true);
-    }
-
     /**
      * The TLS settings: either an SSL bundle, or PEM files as paths or {@code classpath:} locations.
      *
@@ -75,23 +50,11 @@ public record BalsaProperties(
             @Nullable String bundle) {
 
         /** Treats blank values as absent. */
-        @ConstructorBinding
         public Tls {
             trustLocation = text(trustLocation);
             certificateLocation = text(certificateLocation);
             keyLocation = text(keyLocation);
             bundle = text(bundle);
-        }
-
-        /**
-         * Creates settings for PEM files.
-         *
-         * @param trust the CA certificates
-         * @param certificate the client certificate
-         * @param key its private key
-         */
-        public Tls(@Nullable Path trust, @Nullable Path certificate, @Nullable Path key) {
-            this(text(trust), text(certificate), text(key), null);
         }
 
         /** {@return the CA certificates, which must not be inside a jar, or null} */
@@ -109,8 +72,8 @@ public record BalsaProperties(
             return path(keyLocation);
         }
 
-        private static @Nullable String text(@Nullable Object value) {
-            return value == null || value.toString().isBlank() ? null : value.toString();
+        private static @Nullable String text(@Nullable String value) {
+            return value == null || value.isBlank() ? null : value;
         }
 
         private static @Nullable Path path(@Nullable String location) {

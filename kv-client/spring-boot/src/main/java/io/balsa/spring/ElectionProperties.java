@@ -3,7 +3,6 @@ package io.balsa.spring;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -29,29 +28,10 @@ public record ElectionProperties(
         @DefaultValue("false") boolean awaitReadiness) {
 
     /**
-     * Creates properties that do not delay the candidacy.
-     *
-     * @param enabled whether this instance is a candidate
-     * @param name the name of the default election
-     * @param ttl the time after which an unreachable leader is replaced
-     * @param value the text that other clients see
-     * @param shutdownGracePeriod the time for running methods to finish on shutdown
-     */
-    public ElectionProperties(
-            boolean enabled,
-            @Nullable String name,
-            Duration ttl,
-            @Nullable String value,
-            Duration shutdownGracePeriod) {
-        this(enabled, name, ttl, value, shutdownGracePeriod, false);
-    }
-
-    /**
      * Validates the properties.
      *
      * @throws IllegalArgumentException if a duration is out of range
      */
-    @ConstructorBinding
     public ElectionProperties {
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofDays(365)) > 0) {
             throw new IllegalArgumentException(
