@@ -137,7 +137,7 @@ class ConfigIncompletePushIT {
 
     @Test
     @Tag("slow")
-    void aRoleThatCannotWatchTheMarkerStillGetsTheFiles() throws Exception {
+    void aRoleThatCannotWatchTheMarkerFailsTheStartup() {
         files.push("application.yml", "host: db1");
         String secret = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =
@@ -145,11 +145,9 @@ class ConfigIncompletePushIT {
             operator.access().putRole(Role.named("reader").with(files.key("application"), Right.WATCH));
             operator.access().putUser("orders", List.of("reader"));
             String token = operator.access().newToken("orders").secret();
-            try (Instance instance = files.start(List.of("balsa.token=" + token), warnings)) {
-                operator.put(files.key("application.yml"), "host: db2");
-                assertThat(files.nextEvent().names()).containsExactly("host");
-                assertThat(details(instance)).contains("ignores " + files.key(MARKER));
-                assertThat(warnings.messages).singleElement().asString().contains("Grant the watch permission");
+            try {
+                assertThatThrownBy(() -> files.start("balsa.token=" + token))
+                        .hasMessageContainingAll("Cannot import", "watch", files.key(MARKER));
             } finally {
                 operator.access().disable();
             }

@@ -190,7 +190,6 @@ public final class ConfigUpdates {
         Map<String, @Nullable String> states = new LinkedHashMap<>();
         String outage = watch.outage;
         states.put("outage", outage == null ? null : "cannot read the configuration; retrying: " + outage);
-        states.put("restriction", watch.restriction);
         states.put("incomplete", incomplete());
         sources.version().warnings().forEach(warning -> states.put(warning, warning));
         states.values().removeIf(Objects::isNull);
@@ -243,7 +242,7 @@ public final class ConfigUpdates {
 
     /** Returns what prevents changes or has failed in the last one, without any value. */
     Stream<String> problems() {
-        return Stream.of(watch.outage, watch.restriction, incomplete(), rejection, refreshFailure)
+        return Stream.of(watch.outage, incomplete(), rejection, refreshFailure)
                 .filter(Objects::nonNull);
     }
 

@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Change;
 import io.balsa.client.Changes;
-import io.balsa.client.ForbiddenException;
 import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Watch;
@@ -54,12 +53,10 @@ final class FileWatch implements WatchListener {
     private volatile CompletableFuture<Watch> opened = new CompletableFuture<>();
     private volatile boolean isClosed;
 
-    /** Why no files can be read. Like the next two fields, only this class writes it. */
+    /** Why no files can be read. Like the next field, only this class writes it. */
     volatile @Nullable String outage = "no server has responded";
     /** Describes the push whose marker holds back the files. */
     volatile @Nullable String incomplete;
-    /** Describes what the application misses because of its permissions. */
-    volatile @Nullable String restriction;
 
     // Accessed only by the watch's calls, which never overlap.
     private final Map<String, KeyValue> files = new HashMap<>();
@@ -68,15 +65,13 @@ final class FileWatch implements WatchListener {
     private final SortedMap<String, String> markers = new TreeMap<>();
 
     private boolean isListing;
-    private boolean isRestricted;
-    private boolean wasFullyPermitted;
 
     /** Starts the watch, which ends with the client. */
     FileWatch(BalsaClient client, Selection selection, ScheduledExecutorService timer) {
         this.client = client;
         this.selection = selection;
         this.timer = timer;
-        open(false);
+        open();
     }
 
     /**
@@ -94,10 +89,9 @@ final class FileWatch implements WatchListener {
         }
     }
 
-    private void open(boolean restricted) {
-        isRestricted = restricted;
+    private void open() {
         reset(0);
-        opened = client.watchAsync((restricted ? selection.restricted() : selection.complete()).initial(), this);
+        opened = client.watchAsync(selection.watched().initial(), this);
         if (isClosed) {
             close();
         }
@@ -162,8 +156,6 @@ final class FileWatch implements WatchListener {
     }
 
     private void publish(long revision) {
-        wasFullyPermitted |= !isRestricted;
-        restriction = isRestricted ? selection.restriction() : null;
         outage = null;
         if (markers.isEmpty()) {
             pending.set(new Snapshot(revision, Map.copyOf(files), Set.copyOf(deleted)));
@@ -185,13 +177,9 @@ final class FileWatch implements WatchListener {
 
     @Override
     public void refused(NotAppliedException reason) {
-        if (reason instanceof ForbiddenException && !isRestricted && !wasFullyPermitted) {
-            timer.execute(() -> open(true));
-            return;
-        }
         outage = String.valueOf(reason.getMessage());
         responded.countDown();
         disconnected(outage);
-        var unused = timer.schedule(() -> open(false), DENIED_RETRY_SECONDS, SECONDS);
+        var unused = timer.schedule(this::open, DENIED_RETRY_SECONDS, SECONDS);
     }
 }

@@ -19,13 +19,11 @@ final class Selection {
 
     final List<String> markers;
     private final List<String> stems;
-    private final List<String> defaultStems;
     private final List<String> directories;
 
     Selection(Set<Location> locations, Stream<Location.File> possible) {
         files = distinct(possible.map(Location.File::key));
         stems = distinct(locations.stream().flatMap(location -> location.allStems().stream()));
-        defaultStems = distinct(locations.stream().map(Location::defaultStem));
         directories = distinct(stems.stream().map(stem -> stem.substring(0, stem.lastIndexOf('/') + 1)));
         markers = distinct(directories.stream().map(directory -> directory + MARKER));
     }
@@ -35,7 +33,7 @@ final class Selection {
     }
 
     /** Returns a watch of the files and markers. It includes the rest of their directories only if it must. */
-    Watched complete() {
+    Watched watched() {
         Assert.state(
                 markers.size() <= SELECTORS_MAX,
                 "An application can import at most " + SELECTORS_MAX + " balsa: prefixes");
@@ -43,19 +41,6 @@ final class Selection {
             return prefixes(directories);
         }
         return markers.stream().map(Watched::key).reduce(prefixes(stems), Watched::and);
-    }
-
-    /** Returns a watch for a role that may watch only {@code PREFIX/application}, which was enough for 0.7.0. */
-    Watched restricted() {
-        return defaultStems.size() > SELECTORS_MAX ? complete() : prefixes(defaultStems);
-    }
-
-    /** Describes the consequences of the {@link #restricted} watch. */
-    String restriction() {
-        Stream<String> others = stems.stream().filter(stem -> !defaultStems.contains(stem));
-        List<String> unseen = distinct(Stream.concat(markers.stream().sorted(), others.map(stem -> stem + "*")));
-        return "the import ignores " + String.join(", ", unseen) + ", and may get a part of a large push. Grant the"
-                + " watch permission on " + String.join(", ", directories) + ", and restart the application";
     }
 
     private static Watched prefixes(Collection<String> prefixes) {
