@@ -201,20 +201,13 @@ class ConfigImportIT {
     @Test
     @Tag("slow")
     @Tag("each-version")
-    void applicationFilesRemainUntilOneHasTheConfiguredName() throws Exception {
+    void onlyFilesWithTheConfiguredNameAreImported() {
         files.push("application.yml", "host: db1\nport: 5432");
-        Warnings warnings = new Warnings();
-        try (Instance instance = files.start(List.of("spring.config.name=orders", "balsa.config.enabled="), warnings)) {
-            assertThat(instance.resolve("${host}")).isEqualTo("db1");
-            assertThat(warnings.messages).singleElement().asString().contains(files.key("application.yml"));
-            files.push("orders.yml", "host: db2");
-            files.nextEvent();
+        assertThatThrownBy(() -> files.start("spring.config.name=orders"))
+                .hasMessageContaining("there is no key " + files.key("orders.yml"));
+        files.push("orders.yml", "host: db2");
+        try (Instance instance = files.start("spring.config.name=orders", "balsa.config.enabled=")) {
             assertThat(instance.resolve("${host}:${port:none}")).isEqualTo("db2:none");
-            assertThat(warnings.messages)
-                    .hasSize(2)
-                    .last()
-                    .asString()
-                    .contains("Not importing " + files.key("application.yml"));
         }
     }
 

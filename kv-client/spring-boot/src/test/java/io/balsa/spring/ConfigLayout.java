@@ -62,7 +62,7 @@ final class ConfigLayout {
                 maybeAdd(files, directory + "/plain" + variant, 0.8);
             }
             if (!names.contains("application")) {
-                // Without any such file, the import falls back to application.*, unlike Spring.
+                // Unlike a directory, a prefix without any such file counts as missing.
                 maybeAdd(files, directory + "/" + names.get(0) + ".yml", 1);
             }
         }

@@ -191,7 +191,6 @@ public final class ConfigUpdates {
         String outage = watch.outage;
         states.put("outage", outage == null ? null : "cannot read the configuration; retrying: " + outage);
         states.put("incomplete", incomplete());
-        sources.version().warnings().forEach(warning -> states.put(warning, warning));
         states.values().removeIf(Objects::isNull);
         Map<String, @Nullable String> begun = new LinkedHashMap<>(states);
         begun.keySet().removeAll(logged);

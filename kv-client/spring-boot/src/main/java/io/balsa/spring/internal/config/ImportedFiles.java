@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ final class ImportedFiles {
                     List<Location.File> ofLocation = location.files(variant);
                     for (Location.File file : ofLocation) {
                         // A file that a group names twice has the lower position.
-                        files.removeIf(higher -> higher.key().equals(file.key()) && !file.isFallback());
+                        files.removeIf(higher -> higher.key().equals(file.key()));
                         files.add(file);
                     }
                     List<Location.File> known = filesByLocation.computeIfAbsent(location, unused -> new ArrayList<>());
@@ -107,11 +106,10 @@ final class ImportedFiles {
             boolean isAccountedFor = hasAny(location, existing) || hasAny(location, snapshot.deleted());
             if (hasAny(location, previous.files()) && !isAccountedFor) {
                 throw new UnusableConfigException(
-                        location.defaultStem() + "*", "is missing, as in a new, empty cluster; push the files again");
+                        location.stems().get(0) + "*", "is missing, as in a new, empty cluster; push the files again");
             }
         }
         Set<String> found = new LinkedHashSet<>();
-        List<String> warnings = new ArrayList<>();
         Map<Slot, List<PropertySource<?>>> documents = new LinkedHashMap<>();
         Set<String> foundInBootstrap = new HashSet<>();
         filesBySlot.forEach((slot, files) -> {
@@ -119,35 +117,18 @@ final class ImportedFiles {
             List<PropertySource<?>> ofSlot = new ArrayList<>();
             for (Location.File file : files) {
                 KeyValue stored = snapshot.files().get(file.key());
-                if (stored == null || isReplaced(file, existing)) {
+                if (stored == null) {
                     continue;
                 }
                 // Spring loads a file once in each context.
                 boolean isNew = found.add(file.key());
-                boolean isInBootstrap = bootstrapParsers.containsKey(slot) && !file.isFallback();
+                boolean isInBootstrap = bootstrapParsers.containsKey(slot);
                 if (isInBootstrap ? foundInBootstrap.add(file.key()) : isNew) {
                     ofSlot.addAll(own.parse(file.key(), file.extension(), stored.valueBytes()));
-                    if (file.isFallback()) {
-                        warnings.add(
-                                "importing " + file.key() + ", because its prefix has no file that"
-                                        + " spring.config.name selects. Such a file would replace it; to keep it, import it by name");
-                    }
                 }
             }
             documents.put(slot, ofSlot);
         });
-        for (String key : new TreeSet<>(existing)) {
-            if (!found.contains(key)) {
-                warnings.add("not importing " + key + ", because spring.config.name selects another file under its"
-                        + " prefix. To import both, add 'application' to spring.config.name");
-            }
-        }
-        return new Version(snapshot.revision(), List.copyOf(found), warnings, documents);
-    }
-
-    private boolean isReplaced(Location.File file, Set<String> existing) {
-        return file.isFallback()
-                && files(file.location()).stream()
-                        .anyMatch(other -> !other.isFallback() && existing.contains(other.key()));
+        return new Version(snapshot.revision(), List.copyOf(found), documents);
     }
 }

@@ -135,7 +135,7 @@ final class ImportedSources {
         });
         Version own = version();
         var files = Stream.concat(own.files().stream(), other.version().files().stream());
-        Version both = new Version(own.revision(), files.distinct().toList(), own.warnings(), documents);
+        Version both = new Version(own.revision(), files.distinct().toList(), documents);
         publish(new Generation(generation().number, both, sources), Map.of());
         other.owner = this;
     }

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
@@ -15,11 +14,9 @@ import org.springframework.util.StringUtils;
  * A directory or a single file that is imported, alone or in a group.
  *
  * @param stems the keys of its files without profile and extension, highest precedence first
- * @param fallback the stem to use if none of these has a file, which applications of 0.7.0 rely on
  * @param formats the format of the files with each suffix, highest precedence first
  */
-record Location(
-        List<String> stems, @Nullable String fallback, List<Format> formats, boolean isFile, boolean isOptional) {
+record Location(List<String> stems, List<Format> formats, boolean isFile, boolean isOptional) {
     static final String DEFAULT_NAME = "application";
 
     private static final Pattern EXTENSION_HINT = Pattern.compile("(.*)\\[\\.(\\w+)]");
@@ -27,7 +24,7 @@ record Location(
     record Format(String suffix, String extension) {}
 
     /** A file that is imported if it exists. */
-    record File(String key, String extension, Location location, boolean isFallback) {}
+    record File(String key, String extension) {}
 
     /**
      * Interprets a location, which is a file if it has a known extension.
@@ -54,13 +51,12 @@ record Location(
         String directory = StringUtils.trimTrailingCharacter(path, '/') + "/";
         List<String> stems = new ArrayList<>();
         names.stream().distinct().forEach(name -> stems.add(0, directory + name));
-        String fallback = names.contains(DEFAULT_NAME) ? null : directory + DEFAULT_NAME;
         Stream<Format> formats = extensions.stream().map(extension -> new Format("." + extension, extension));
-        return new Location(stems, fallback, formats.toList(), false, location.isOptional());
+        return new Location(stems, formats.toList(), false, location.isOptional());
     }
 
     private static Location file(String stem, Format format, ConfigDataLocation location) {
-        return new Location(List.of(stem), null, List.of(format), true, location.isOptional());
+        return new Location(List.of(stem), List.of(format), true, location.isOptional());
     }
 
     /**
@@ -70,23 +66,11 @@ record Location(
      */
     List<File> files(String variant) {
         List<File> files = new ArrayList<>();
-        for (String stem : allStems()) {
+        for (String stem : stems) {
             for (Format format : formats) {
-                files.add(new File(stem + variant + format.suffix, format.extension, this, stem.equals(fallback)));
+                files.add(new File(stem + variant + format.suffix, format.extension));
             }
         }
         return files;
-    }
-
-    List<String> allStems() {
-        return Stream.concat(stems.stream(), Stream.ofNullable(fallback)).toList();
-    }
-
-    /** Returns the stem of the files named {@code application}, or that of a single file. */
-    String defaultStem() {
-        return allStems().stream()
-                .filter(stem -> isFile || stem.endsWith("/" + DEFAULT_NAME))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -23,7 +23,7 @@ final class Selection {
 
     Selection(Set<Location> locations, Stream<Location.File> possible) {
         files = distinct(possible.map(Location.File::key));
-        stems = distinct(locations.stream().flatMap(location -> location.allStems().stream()));
+        stems = distinct(locations.stream().flatMap(location -> location.stems().stream()));
         directories = distinct(stems.stream().map(stem -> stem.substring(0, stem.lastIndexOf('/') + 1)));
         markers = distinct(directories.stream().map(directory -> directory + MARKER));
     }

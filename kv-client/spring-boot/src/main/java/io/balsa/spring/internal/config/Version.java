@@ -14,13 +14,11 @@ import org.springframework.core.env.PropertySource;
  *
  * @param revision the revision of the store
  * @param files the keys of the files, highest precedence first
- * @param warnings what to log about the files that {@code spring.config.name} does not select
  * @param documents the active documents of each slot, both with the highest precedence first
  */
-public record Version(
-        long revision, List<String> files, List<String> warnings, Map<Slot, List<PropertySource<?>>> documents) {
+public record Version(long revision, List<String> files, Map<Slot, List<PropertySource<?>>> documents) {
     /** The absence of any import. */
-    public static final Version NONE = new Version(0, List.of(), List.of(), Map.of());
+    public static final Version NONE = new Version(0, List.of(), Map.of());
 
     /** Returns the names of the properties that were added, changed, moved to another document or removed. */
     Set<String> changesSince(Version previous) {

@@ -65,7 +65,7 @@ final class ImportedSourcesTest {
         Map<Slot, List<PropertySource<?>>> documents = new LinkedHashMap<>();
         documents.put(slots.get(0), List.of(new MapPropertySource("balsa:profile", profile)));
         documents.put(slots.get(1), List.of(new MapPropertySource("balsa:base", base)));
-        ImportedSources.Generation next = imported.prepare(new Version(1, List.of(), List.of(), documents));
+        ImportedSources.Generation next = imported.prepare(new Version(1, List.of(), documents));
         Map<String, PropertySource<?>> after = new LinkedHashMap<>();
         if (decrypted != null) {
             after.put("decrypted", new MapPropertySource("decrypted", decrypted));
