@@ -1,7 +1,6 @@
 package io.balsa.spring.internal.config;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,8 +76,8 @@ final class FileParser {
     private static String describe(Throwable failure) {
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         String message = String.valueOf(failure.getMessage());
-        if (cause instanceof CharacterCodingException || message.startsWith("special characters")) {
-            return "it is not UTF-8 text, or has control characters";
+        if (message.startsWith("special characters")) {
+            return "it has control characters";
         }
         if (message.startsWith("Malformed \\u")) {
             return "it has a malformed \\uxxxx escape";

@@ -2,7 +2,6 @@ package io.balsa.spring.internal.config;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,8 +9,8 @@ import java.util.stream.Collectors;
 import org.springframework.core.io.ByteArrayResource;
 
 /**
- * A key's value, in the encoding that Spring's loader for its format expects. That of {@code .properties} reads
- * ISO-8859-1, so it would garble UTF-8, and take a byte-order mark for a part of the first name.
+ * A key's value, which must be UTF-8. Spring's loader of {@code .properties} reads ISO-8859-1, so it gets escapes for
+ * the other characters, and no byte-order mark, which it would take for a part of the first name.
  */
 final class StoredFile extends ByteArrayResource {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -21,33 +20,32 @@ final class StoredFile extends ByteArrayResource {
     private final String key;
 
     StoredFile(String key, String format, byte[] content) {
-        super(format.equals("properties") ? escape(decode(key, content)) : content);
+        super(encode(decode(key, content), format));
         this.key = key;
     }
 
     private static String decode(String key, byte[] content) {
-        String latin1 = new String(content, StandardCharsets.ISO_8859_1);
-        boolean isUtf16 = latin1.startsWith("\376\377") || latin1.startsWith("\377\376");
-        Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        String text;
         try {
-            text = charset.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-        } catch (CharacterCodingException malformed) {
-            if (isUtf16 || latin1.startsWith("\357\273\277")) {
-                throw new UnusableConfigException(key, "has a byte-order mark, but is not valid " + charset);
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(content))
+                    .toString();
+            if (text.indexOf(0) >= 0) {
+                throw new UnusableConfigException(key, "contains NUL characters; save it as UTF-8");
             }
-            text = latin1;
+            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        } catch (CharacterCodingException malformed) {
+            throw new UnusableConfigException(key, "is not UTF-8 text; save it as UTF-8");
         }
-        if (text.indexOf(0) >= 0) {
-            throw new UnusableConfigException(key, "contains NUL characters; save it as UTF-8");
-        }
-        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 
-    private static byte[] escape(String text) {
+    private static byte[] encode(String text, String format) {
+        return (format.equals("properties") ? escape(text) : text).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String escape(String text) {
         Matcher runs = NON_ASCII.matcher(text);
-        String ascii = runs.replaceAll(match -> match.group(1) == null ? "$0" : unicodeEscapes(match.group(1)));
-        return ascii.getBytes(StandardCharsets.US_ASCII);
+        return runs.replaceAll(match -> match.group(1) == null ? "$0" : unicodeEscapes(match.group(1)));
     }
 
     private static String unicodeEscapes(String text) {
