@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.Name;
  * @param consistency Consistency level of reads.
  * @param tls TLS settings.
  * @param followReplacement Whether to continue in a cluster that has replaced the original one, as after a restore.
- * @param writeSessions Whether writes are exactly-once. Their first use rules out a downgrade of the servers to 0.5.0.
+ * @param writeSessions Whether writes are exactly-once. Without sessions, batched writes are faster.
  */
 @ConfigurationProperties("balsa")
 public record BalsaProperties(

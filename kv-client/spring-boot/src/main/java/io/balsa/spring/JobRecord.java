@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheduled the scheduled time of the latest run, or null before the first run
  * @param outcome the outcome of the latest run, or null while it is running and before the first run
  * @param attempt the number of the latest run's attempt, from 1
- * @param cron the cron expression and its time zone; null for other schedules, and if version 0.2.0 wrote the record
+ * @param cron the cron expression and its time zone; null for other schedules, and if the stored record lacks it
  */
 record JobRecord(
         Instant since,
@@ -55,7 +55,7 @@ record JobRecord(
         return new JobRecord(since, scheduled, started, now, result, success, attempt, cron);
     }
 
-    /** Marks the latest run as a failure without an end. Version 0.2.0 would reject a new kind of outcome. */
+    /** Marks the latest run as a failure without an end. The stored format has no separate outcome for that. */
     JobRecord abandon() {
         return new JobRecord(since, scheduled, started, null, Outcome.FAILURE, lastSuccess, attempt, cron);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** During a rolling deployment, released starters and this one read each other's job records. */
+/** Stored job records stay readable, and during a rolling deployment, the last release reads the new ones. */
 class ReleasedJobRecordsTest {
     @Test
     void releasedRecordsKeepTheirMeaningAndTheirFields() throws IOException {
