@@ -15,7 +15,7 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <excludePackageNames>io.balsa.spring.internal.*</excludePackageNames>
+    <excludePackageNames>io.balsa.spring.internal.*:org.springframework.*</excludePackageNames>
     <spring-boot-oldest.version>3.5.0</spring-boot-oldest.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
@@ -212,6 +212,16 @@
         </configuration>
         <executions>
           <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- The compiler reads the declaration of Spring Boot 3's interface, but writes no class for it. -->
+              <excludes>
+                <exclude>org/**</exclude>
+              </excludes>
+              <implicit>none</implicit>
+            </configuration>
+          </execution>
+          <execution>
             <id>default-testCompile</id>
             <configuration>
               <!-- Metadata for the tests' properties would hide that of the starter. -->
@@ -227,6 +237,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

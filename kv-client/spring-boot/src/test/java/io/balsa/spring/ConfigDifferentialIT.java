@@ -44,9 +44,10 @@ class ConfigDifferentialIT {
     private final TestCluster cluster;
     private final Path temporary;
 
-    /** Whether the application has a bootstrap context, and which file declares the import. */
+    /** Whether the application has a refresher or a bootstrap context, and which file declares the import. */
     enum Declaration {
         APPLICATION,
+        APPLICATION_WITHOUT_REFRESH,
         APPLICATION_WITH_BOOTSTRAP,
         BOOTSTRAP
     }
@@ -81,7 +82,10 @@ class ConfigDifferentialIT {
         "OWN_EARLY_SOURCE, APPLICATION",
         "OWN_WRAPPER, APPLICATION",
         "OWN_COPY, APPLICATION",
-        "OWN_BEAN, APPLICATION",
+        "NONE, APPLICATION_WITHOUT_REFRESH",
+        "JASYPT, APPLICATION_WITHOUT_REFRESH",
+        "OWN_WRAPPER, APPLICATION_WITHOUT_REFRESH",
+        "OWN_BEAN, APPLICATION_WITHOUT_REFRESH",
         "CIPHER, APPLICATION_WITH_BOOTSTRAP",
         "CIPHER, BOOTSTRAP",
         "JASYPT, BOOTSTRAP",
@@ -150,18 +154,13 @@ class ConfigDifferentialIT {
                     assertThat(stored.nextEvent().revision()).as(description).isEqualTo(revision);
                     expected = fromDisk();
                     assertValues(context, expected, "after push " + push);
-                    if (push == 1 && survivesRefresh()) {
+                    if (push == 1 && declaration != Declaration.APPLICATION_WITHOUT_REFRESH) {
                         context.getBean(ContextRefresher.class).refresh();
                         assertValues(context, expected, "after a refresh");
                     }
                 }
             }
             return true;
-        }
-
-        /** A refresh also drops these applications' decryption for files on disk. */
-        private boolean survivesRefresh() {
-            return encryption != Encryption.OWN_BEAN;
         }
 
         private void assertValues(
@@ -208,7 +207,8 @@ class ConfigDifferentialIT {
                     "balsa.deadline=1m",
                     "spring.main.banner-mode=off",
                     "spring.profiles.active=" + String.join(",", layout.profiles),
-                    "spring.cloud.bootstrap.enabled=" + (declaration != Declaration.APPLICATION)));
+                    "spring.cloud.refresh.enabled=" + (declaration != Declaration.APPLICATION_WITHOUT_REFRESH),
+                    "spring.cloud.bootstrap.enabled=" + declaration.name().endsWith("BOOTSTRAP")));
             if (declaration == Declaration.BOOTSTRAP) {
                 properties.add("spring.cloud.bootstrap.location=file:" + local + "/");
             } else {

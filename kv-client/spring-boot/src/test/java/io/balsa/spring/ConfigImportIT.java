@@ -132,13 +132,14 @@ class ConfigImportIT {
             contents.put(name, text.toString());
         }
         contents.merge("local/application.properties", "spring.config.import=${root}/a/,${root}/b/", String::concat);
-        contents.merge("a/application.yml", "list: [1, 2, 3]\nfirst-name: low", String::concat);
+        contents.merge("a/application.yml", "list: [1, 2, 3]\nfirst-name: low\ncodes[404]: low", String::concat);
         contents.merge("b/application.yml", """
                 list: [4, 5]
                 ---
                 spring.config.activate.on-profile: one & two
                 list: [6]
                 firstName: high
+                codes[500]: high
                 ---
                 spring.config.activate.on-profile: '!one'
                 list: [7]
@@ -165,6 +166,10 @@ class ConfigImportIT {
             Binder binder = Binder.get(instance.context.getEnvironment());
             assertThat(binder.bind("list", int[].class).get()).containsExactly(6);
             assertThat(instance.resolve("${first-name}")).isEqualTo("high");
+            assertThat(instance.resolve("${list[1]}")).isEqualTo("5");
+            assertThat(binder.bind("codes", Bindable.mapOf(Integer.class, String.class))
+                            .get())
+                    .containsOnlyKeys(404, 500);
             assertThat(instance.context.containsBean("balsaConfigHealthCheck")).isEqualTo(root.startsWith("balsa:"));
             return binder.bind("pairs", Bindable.mapOf(String.class, String.class))
                     .get();

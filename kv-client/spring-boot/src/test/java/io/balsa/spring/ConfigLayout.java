@@ -51,6 +51,10 @@ final class ConfigLayout {
     Map<String, String> nextFiles() {
         version++;
         Map<String, String> files = new TreeMap<>(Map.of("version.properties", "version=" + version));
+        if (encryption == Encryption.OWN_SOURCE || encryption == Encryption.OWN_EARLY_SOURCE) {
+            // Without any secret, these add no source, and their previous one holds back the push.
+            files.merge("version.properties", "\nsecret=" + encryption.encrypt("constant"), String::concat);
+        }
         List<String> stems = new ArrayList<>(List.of("application", "orders", "single", "extra"));
         stems.addAll(names);
         for (String directory : DIRECTORIES) {

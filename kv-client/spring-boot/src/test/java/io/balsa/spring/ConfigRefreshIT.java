@@ -9,9 +9,13 @@ import io.balsa.junit.TestCluster;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -28,8 +33,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -58,18 +63,6 @@ class ConfigRefreshIT {
 
         public void setPort(int port) {
             this.port = port;
-        }
-    }
-
-    static class Address {
-        private final String text;
-
-        Address(String text) {
-            this.text = text;
-        }
-
-        public String text() {
-            return text;
         }
     }
 
@@ -111,13 +104,6 @@ class ConfigRefreshIT {
         Report report(Probe probe, Environment environment, @Value("${db.pool:1}") int pool) {
             String address = probe.read(environment);
             return new Report(() -> probe.reported = address);
-        }
-
-        @Bean
-        @Lazy
-        @RefreshScope
-        Address address(Probe probe, Environment environment) {
-            return new Address(probe.read(environment));
         }
     }
 
@@ -210,29 +196,106 @@ class ConfigRefreshIT {
         }
     }
 
-    @Test
-    void aBeanThatIsCreatedDuringAChangeReadsOneRevision() throws Exception {
-        try (Instance instance = start()) {
-            probe.between = () -> {
-                probe.between = () -> {};
-                files.push("application.yml", "db: {host: db2, port: 6432}");
-                eventually(() ->
-                        isUpdateWaiting() || instance.resolve("${db.port}").equals("6432"));
-            };
-            assertThat(instance.context
-                            .getBean("scopedTarget.address", Address.class)
-                            .text())
-                    .isEqualTo("db1:5432");
-            assertThat(files.nextEvent().names()).contains("db.port");
-            assertThat(instance.context.getBean("address", Address.class).text())
-                    .isEqualTo("db2:6432");
+    @ConfigurationProperties("pay")
+    public static class Pay {
+        private boolean dryRun;
+        private int retries = 3;
+        private List<String> hosts = List.of("default");
+        private final List<String> tags = new ArrayList<>(List.of("default"));
+        private final Map<String, String> headers = new HashMap<>();
+        private final Map<String, Database> shards = new HashMap<>();
+        private final Database primary = new Database();
+        final List<Integer> assignedRetries = new ArrayList<>();
+
+        public boolean isDryRun() {
+            return dryRun;
+        }
+
+        public void setDryRun(boolean dryRun) {
+            this.dryRun = dryRun;
+        }
+
+        public int getRetries() {
+            return retries;
+        }
+
+        public void setRetries(int retries) {
+            this.retries = retries;
+            assignedRetries.add(retries);
+        }
+
+        public List<String> getHosts() {
+            return hosts;
+        }
+
+        public void setHosts(List<String> hosts) {
+            this.hosts = hosts;
+        }
+
+        public List<String> getTags() {
+            return tags;
+        }
+
+        public Map<String, String> getHeaders() {
+            return headers;
+        }
+
+        public Map<String, Database> getShards() {
+            return shards;
+        }
+
+        public Database getPrimary() {
+            return primary;
         }
     }
 
-    private static boolean isUpdateWaiting() {
-        return Thread.getAllStackTraces().values().stream()
-                .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getMethodName().equals("whileIdle"));
+    @EnableConfigurationProperties(Pay.class)
+    static class WithPay {}
+
+    @Test
+    void aRemovedValueReturnsToItsDefaultOrToThatOfALowerSource() throws Exception {
+        files.push("application.yml", """
+                pay:
+                  dry-run: true
+                  retries: 9
+                  hosts: [a, b]
+                  tags: [x]
+                  headers: {kept: 1, Gone: 2, dotted.key: 3}
+                  shards: {east.port: 1, west.port: 2}
+                  primary.port: 5432
+                """);
+        try (Instance instance =
+                files.start(List.of("election=" + files.prefix, "pay.retries=5"), Beans.class, WithPay.class, probe)) {
+            files.push("application.yml", "pay: {headers.kept: 1, shards.east.port: 1}");
+            files.nextEvent();
+            Pay pay = instance.context.getBean(Pay.class);
+            assertThat(pay.isDryRun()).isFalse();
+            assertThat(pay.assignedRetries).containsOnly(9, 5).endsWith(5);
+            assertThat(pay.getHosts()).containsExactly("default");
+            assertThat(pay.getTags()).containsExactly("default");
+            assertThat(pay.getHeaders()).containsOnlyKeys("kept");
+            assertThat(pay.getShards()).containsOnlyKeys("east");
+            assertThat(pay.getPrimary().getPort()).isZero();
+            assertThat(details(instance)).doesNotContain("problems");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void springCloudsEventNamesTheChangedProperties(boolean bootstrap) throws Exception {
+        files.push("application.yml", "db: {host: db1, port: 5432}");
+        List<String> properties = List.of("election=" + files.prefix, "spring.cloud.bootstrap.enabled=" + bootstrap);
+        try (Instance instance = files.start(properties, Beans.class, probe)) {
+            List<Set<String>> keys = new CopyOnWriteArrayList<>();
+            instance.context.addApplicationListener(event -> {
+                if (event instanceof EnvironmentChangeEvent change) {
+                    keys.add(change.getKeys());
+                }
+            });
+            files.push("application.yml", "db: {host: db2, port: 5432}");
+            files.nextEvent();
+            assertThat(keys).containsExactly(Set.of("db.host"));
+        }
     }
 
     @ParameterizedTest

@@ -1,58 +1,73 @@
 package io.balsa.spring.internal.config;
 
-import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
+import static io.balsa.spring.internal.config.Copies.DECRYPTED;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
 import org.springframework.cloud.bootstrap.encrypt.EnvironmentDecryptApplicationInitializer;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.refresh.LegacyContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Refreshes beans like Spring Cloud's {@code ContextRefresher}, but without reloading the local files. Only this class
- * refers to the optional {@code spring-cloud-context}.
+ * Hands a version over to Spring Cloud's refresh, which runs the post-processors on a copy of the environment, and takes
+ * over its sources. Only this class and {@link RemovedValues} refer to the optional {@code spring-cloud-context}.
  */
-final class CloudRefresh {
-    /** The name of the property source with the plain text of all {@code {cipher}} values. */
-    static final String DECRYPTED = "decrypted";
-
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> {
     private static final String SCOPE = "refresh";
 
     private final ConfigurableApplicationContext context;
-    private final @Nullable RefreshScope scope;
+    private final ContextRefresher refresher;
+    private final Copies copies;
+    private final PropertySource<?> link;
+    /** What a push does between the new environment and the rebinding of beans. Guarded by the {@link #lock}. */
+    private @Nullable Runnable commit;
 
-    CloudRefresh(ConfigurableApplicationContext context, CreationGate gate) {
-        this.context = context;
-        scope = context.getBeanFactory().getRegisteredScope(SCOPE) instanceof RefreshScope found ? found : null;
-        if (scope != null) {
-            context.getBeanFactory().registerScope(SCOPE, gate.guard(scope));
-        }
+    private boolean hasApplied;
+
+    private CloudRefresh(ContextRefresher refresher, Copies copies, PropertySource<?> link) {
+        this.refresher = refresher;
+        this.copies = copies;
+        this.link = link;
+        context = copies.context();
     }
 
-    /** Makes {@code /actuator/refresh} copy the {@link RefreshLink} into its temporary environment. */
-    static void retainLink(ConfigurableApplicationContext context, PropertySource<?> link) {
-        // A post-processor may replace it with a copy, which is empty.
-        MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        context.addApplicationListener(
-                new Listener(() -> sources.contains(link.getName()), () -> sources.replace(link.getName(), link)));
+    /** Returns the refresh of a started context, or null if it is disabled. */
+    static @Nullable CloudRefresh of(Copies copies, PropertySource<?> link) {
+        ConfigurableApplicationContext context = copies.context();
+        for (ContextRefresher own :
+                context.getBeansOfType(ContextRefresher.class).values()) {
+            CloudRefresh refresh = new CloudRefresh(own, copies, link);
+            refresh.restoreLink();
+            context.addApplicationListener(refresh);
+            context.getBeanProvider(ConfigurationPropertiesRebinder.class)
+                    .ifUnique(rebinder -> context.addApplicationListener(new RemovedValues(context, rebinder)));
+            return refresh;
+        }
+        return null;
+    }
+
+    /** Makes each refresh copy the link into its temporary environment. */
+    static void retainLink(ConfigurableApplicationContext context) {
         context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
@@ -60,8 +75,8 @@ final class CloudRefresh {
                     // The refresher keeps the first list, and a rebinding may clear it, so it is changed in place.
                     List<String> retained = Objects.requireNonNullElseGet(
                             properties.getAdditionalPropertySourcesToRetain(), ArrayList::new);
-                    if (!retained.contains(RefreshLink.NAME)) {
-                        retained.add(RefreshLink.NAME);
+                    if (!retained.contains(Startup.LINK)) {
+                        retained.add(Startup.LINK);
                     }
                     properties.setAdditionalPropertySourcesToRetain(retained);
                 }
@@ -70,60 +85,24 @@ final class CloudRefresh {
         });
     }
 
-    /** Runs post-processors on an environment, and then decrypts it if a bootstrap context has done so at startup. */
-    static <T> T decryptAfter(Supplier<T> processors, ApplicationContext context, ConfigurableEnvironment environment) {
-        var decryption = context.getBeanProvider(EnvironmentDecryptApplicationInitializer.class);
-        decryption.ifUnique(unused -> environment.getPropertySources().remove(DECRYPTED));
-        T result = processors.get();
-        GenericApplicationContext holder = new GenericApplicationContext();
-        holder.setEnvironment(environment);
-        try {
-            decryption.ifUnique(initializer -> initializer.initialize(holder));
-        } catch (RuntimeException failure) {
-            throw new InPostProcessor("the change fails with " + new RedactedException(failure).getMessage());
-        }
-        return result;
-    }
-
-    /**
-     * Runs an action after each {@code /actuator/refresh} with a bootstrap context, before any bean is refreshed. Such a
-     * refresh replaces all decrypted values with those of the bootstrap context's files.
-     *
-     * @param isPush whether the current thread applies a push, which holds the same monitor
-     */
-    void afterBootstrapRefresh(BooleanSupplier isPush, Runnable action) {
-        if (lock() instanceof LegacyContextRefresher refresher) {
-            context.addApplicationListener(
-                    new Listener(() -> Thread.holdsLock(refresher) && !isPush.getAsBoolean(), action));
+    /** A post-processor may have replaced the link with a copy, which is empty. */
+    private void restoreLink() {
+        if (context.getEnvironment().getPropertySources().contains(Startup.LINK)) {
+            context.getEnvironment().getPropertySources().replace(Startup.LINK, link);
         }
     }
 
-    /** Runs an action after a change of the environment, before the other listeners. */
-    @Order(Ordered.HIGHEST_PRECEDENCE)
-    private record Listener(BooleanSupplier when, Runnable action)
-            implements ApplicationListener<EnvironmentChangeEvent> {
-        @Override
-        public void onApplicationEvent(EnvironmentChangeEvent event) {
-            if (when.getAsBoolean()) {
-                action.run();
-            }
-        }
-    }
-
-    /** Returns the monitor that {@code /actuator/refresh} holds while it replaces property sources. */
+    /** Returns the monitor that {@code /actuator/refresh} holds. */
     Object lock() {
-        Object refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
-        return refresher == null ? context.getEnvironment() : refresher;
+        return refresher;
     }
 
-    /** Returns the steps of a refresh, which can fail independently. */
-    List<Runnable> steps(Set<String> names) {
-        if (scope == null) {
-            return List.of();
-        }
+    /** Returns the steps of {@link ContextRefresher#refresh}, which can fail independently. The first applies the version. */
+    List<Runnable> steps(Version version) {
+        hasApplied = false;
         List<Runnable> steps = new ArrayList<>();
-        steps.add(() -> context.publishEvent(new EnvironmentChangeEvent(context, names)));
-        steps.add(scope::refreshAll);
+        steps.add(refresher instanceof LegacyContextRefresher ? () -> switchTo(version) : () -> handOver(version));
+        steps.add(() -> context.getBean(RefreshScope.class).refreshAll());
         // Spring Cloud would recreate a bean only on its next use, and its scheduled methods would stop until then.
         for (String name : context.getBeanDefinitionNames()) {
             BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
@@ -132,5 +111,72 @@ final class CloudRefresh {
             }
         }
         return steps;
+    }
+
+    /** Returns whether the latest {@link #steps} have changed the environment, so that only beans can have failed. */
+    boolean hasApplied() {
+        return hasApplied;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Property sources are equal if their names are.
+    private void handOver(Version version) {
+        Map<String, PropertySource<?>> before = Copies.byName(context.getEnvironment());
+        commit = () -> {
+            Copies.byName(context.getEnvironment()).keySet().stream()
+                    .filter(name -> !before.containsKey(name))
+                    .forEach(copies.derived()::add);
+            copies.checkDerived(version, source -> before.get(source.getName()) == source);
+            copies.sources().switchTo(version);
+            hasApplied = true;
+        };
+        try {
+            copies.sources().offer(version, refresher::refreshEnvironment);
+        } finally {
+            commit = null;
+        }
+    }
+
+    /** With a bootstrap context, the refresh would load only that context's files, so this replaces it. */
+    private void switchTo(Version version) {
+        Set<String> names = version.changesSince(copies.sources().current());
+        copies.checkDerived(version, source -> !source.getName().equals(DECRYPTED));
+        Runnable change = copies.planSwitch(version);
+        decrypt(version);
+        change.run();
+        hasApplied = true;
+        context.publishEvent(new EnvironmentChangeEvent(context, names));
+    }
+
+    @Override
+    public void onApplicationEvent(EnvironmentChangeEvent event) {
+        if (Thread.holdsLock(refresher) && context.equals(event.getSource())) {
+            restoreLink();
+            Runnable pending = commit;
+            commit = null;
+            if (pending != null) {
+                pending.run();
+            } else if (refresher instanceof LegacyContextRefresher) {
+                decrypt(copies.sources().current()); // /actuator/refresh has kept only the bootstrap context's secrets.
+            }
+        }
+    }
+
+    /** Decrypts the {@code {cipher}} values of the environment with a version, as a bootstrap context does at startup. */
+    private void decrypt(Version version) {
+        MutablePropertySources trial = new MutablePropertySources();
+        Map<String, PropertySource<?>> all = Copies.byName(context.getEnvironment());
+        all.putAll(version.sources());
+        all.values().forEach(source -> trial.addLast(Libraries.unwrap(source)));
+        GenericApplicationContext holder = new GenericApplicationContext();
+        holder.setEnvironment(new AbstractEnvironment(trial) {});
+        context.getBeanProvider(EnvironmentDecryptApplicationInitializer.class).ifUnique(one -> one.initialize(holder));
+        PropertySource<?> plain =
+                Objects.requireNonNullElse(trial.get(DECRYPTED), new MapPropertySource(DECRYPTED, Map.of()));
+        MutablePropertySources live = context.getEnvironment().getPropertySources();
+        if (live.contains(DECRYPTED)) {
+            live.replace(DECRYPTED, plain);
+        } else {
+            live.addFirst(plain);
+        }
     }
 }

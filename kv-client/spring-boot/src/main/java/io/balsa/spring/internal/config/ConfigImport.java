@@ -2,60 +2,82 @@ package io.balsa.spring.internal.config;
 
 import io.balsa.client.BalsaClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.Assert;
 
-/** The {@code balsa:} imports of one application, from their first load until it stops. */
+/** The {@code balsa:} imports of one application and its bootstrap context, from their first load until it stops. */
 public final class ConfigImport implements AutoCloseable {
-    private static final FileWatch.Snapshot NOTHING = new FileWatch.Snapshot(0, Map.of(), Set.of());
+    /**
+     * A dedicated client, which the imports close.
+     *
+     * @param client the client
+     * @param deadline how long the startup waits for the cluster
+     * @param bundles the SSL bundle that the client follows, if any
+     */
+    public record Connection(BalsaClient client, Duration deadline, DefaultSslBundleRegistry bundles) {}
 
-    private final ConfigurableEnvironment environment;
-    private final BalsaClient client;
-    private final ImportedFiles files;
+    /** The application's part in an update. */
+    public interface Target {
+        /**
+         * Runs the refresh of the beans.
+         *
+         * @param refresh the action that destroys and recreates them
+         */
+        void refresh(Runnable refresh);
+
+        /**
+         * Announces a change, after the beans have been refreshed.
+         *
+         * @param revision the revision of the files
+         * @param names the names of the changed properties
+         */
+        void changed(long revision, Set<String> names);
+    }
+
     final ImportedSources sources = new ImportedSources();
-    private final ScheduledThreadPoolExecutor thread;
-    private final Duration deadline;
-    /** The time that the startup has spent waiting for the cluster, as opposed to running post-processors. */
-    private long waitedNanos;
+    /** The names of the sources that post-processors have added after the files were loaded. */
+    final Set<String> derived = ConcurrentHashMap.newKeySet();
 
-    private volatile PostProcessors processors;
-    private volatile FileWatch watch;
+    private final Function<Environment, Connection> connector;
+    private final PropertySource<?> link;
+    private final ImportedFiles files;
+    private final ScheduledThreadPoolExecutor thread;
+    private final List<Slot> mandatory = new ArrayList<>();
+    private FileWatch.Snapshot loaded = new FileWatch.Snapshot(0, Map.of(), Set.of());
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable FileWatch watch;
+    private volatile @Nullable ConfigurableApplicationContext context;
     private volatile @Nullable ConfigUpdates updates;
 
-    /**
-     * Starts reading the imports of an environment.
-     *
-     * @param environment an environment that has {@link #requested} imports
-     * @param processors its post-processors
-     * @param client a dedicated client, which this object closes
-     * @param deadline how long to wait for the cluster
-     * @param classLoader the application's class loader
-     */
-    public ConfigImport(
-            ConfigurableEnvironment environment,
-            PostProcessors processors,
-            BalsaClient client,
-            Duration deadline,
-            @Nullable ClassLoader classLoader) {
-        this.environment = environment;
-        this.processors = processors;
-        this.client = client;
-        this.deadline = deadline;
+    ConfigImport(
+            Function<Environment, Connection> connector, @Nullable ClassLoader classLoader, PropertySource<?> link) {
+        this.connector = connector;
+        this.link = link;
+        files = new ImportedFiles(classLoader);
         ThreadFactory factory = task -> {
             Thread created = new Thread(task, "balsa-config");
             created.setDaemon(true);
@@ -64,130 +86,126 @@ public final class ConfigImport implements AutoCloseable {
         };
         thread = new ScheduledThreadPoolExecutor(1, factory, new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        files = new ImportedFiles(requested(environment), environment, classLoader);
-        watch = new FileWatch(client, files.selection(), thread);
     }
 
     /**
-     * {@return the positions of what an application imports from Balsa, unless a running import fills them}
+     * Loads the slots of one context. One watch replaces that of a bootstrap context, so that a push remains one change.
      *
-     * @param environment the environment, after Spring Boot has processed its imports
-     */
-    public static List<Slot> requested(ConfigurableEnvironment environment) {
-        // The temporary application of Spring Cloud's refresh is closed at once, so its files would never change.
-        return Slot.in(environment).stream()
-                .filter(slot -> !environment.getPropertySources().contains("refreshArgs"))
-                .filter(slot -> RefreshLink.of(environment).sources(slot).isEmpty())
-                .toList();
-    }
-
-    /**
-     * Adds the current files to the environment.
-     *
-     * @param isFinal whether the settings are final. If not, it does not wait during an outage.
-     * @return the files, or null if the settings are not final and the cluster has not delivered any
-     * @throws ConfigDataLocationNotFoundException if a mandatory import has no files
      * @throws IllegalStateException if a file is invalid, a push is incomplete, or a mandatory import cannot be read
      */
-    public @Nullable Version load(boolean isFinal) {
-        long startNanos = System.nanoTime();
-        boolean hasResponse = watch.await(deadline.minusNanos(waitedNanos), isFinal);
-        waitedNanos += System.nanoTime() - startNanos;
-        String outage = watch.outage;
-        FileWatch.Snapshot snapshot = watch.takeChanged().orElse(null);
-        String incomplete = watch.incomplete;
-        if (snapshot == null && !isFinal) {
-            Assert.state(!hasResponse, "The cluster has denied the import");
-            return null;
-        }
+    void load(List<Slot> slots, Environment environment) {
+        files.add(slots, environment);
+        Connection opened = connect(environment);
+        FileWatch started = new FileWatch(opened.client, files.selection(), thread);
+        watch = started;
+        started.await(opened.deadline);
+        String outage = started.outage;
+        FileWatch.Snapshot snapshot = started.takeChanged().orElse(null);
+        String incomplete = started.incomplete;
         Assert.state(
                 snapshot != null || incomplete == null,
                 "Cannot import the configuration: " + incomplete + ". If it was interrupted, repeat it");
-        Version version = files.parse(snapshot == null ? NOTHING : snapshot, Version.NONE);
+        loaded = Objects.requireNonNullElse(snapshot, loaded);
+        sources.switchTo(files.parse(loaded, Version.NONE));
         var action = Binder.get(environment).bind("spring.config.on-not-found", ConfigDataNotFoundAction.class);
-        for (Slot slot : version.documents().keySet()) {
+        for (Slot slot : slots) {
             if (action.orElse(null) != ConfigDataNotFoundAction.IGNORE
                     && !slot.location().isOptional()) {
-                String failed = "Cannot import '" + slot.location() + "': ";
-                Assert.state(snapshot != null, failed + outage);
-                files.missing(slot, version).ifPresent(missing -> {
-                    throw new ConfigDataLocationNotFoundException(slot.location(), failed + missing, null);
-                });
+                Assert.state(
+                        snapshot != null,
+                        "Cannot import '" + slot.location() + "': " + outage + ". " + ConnectionSettings.HINT);
+                mandatory.add(slot);
             }
         }
-        sources.installFirst(version, environment.getPropertySources());
-        return version;
     }
 
     /**
-     * Removes the files of the closed imports from an environment that a restart uses again.
+     * Checks that each mandatory import has files. One import can reach both the application and its bootstrap
+     * context, which look for different names, so either may find them.
      *
-     * @param environment any environment
+     * @throws ConfigDataLocationNotFoundException if one has none
      */
-    public static void removeClosed(ConfigurableEnvironment environment) {
-        RefreshLink.of(environment).closed().forEach(closed -> closed.removeFrom(environment));
+    void checkFound() {
+        for (Slot slot : mandatory) {
+            List<Optional<String>> missing = mandatory.stream()
+                    .filter(other -> other.location().equals(slot.location()))
+                    .map(other -> files.missing(other, sources.current()))
+                    .toList();
+            if (missing.stream().allMatch(Optional::isPresent)) {
+                String message = "Cannot import '" + slot.location() + "': "
+                        + missing.get(missing.size() - 1).orElseThrow();
+                throw new ConfigDataLocationNotFoundException(slot.location(), message, null);
+            }
+        }
     }
 
-    /**
-     * Removes the files of these imports.
-     *
-     * @param target an environment that has them
-     */
-    public void removeFrom(ConfigurableEnvironment target) {
-        MutablePropertySources all = target.getPropertySources();
-        Sources.byName(all).keySet().stream().filter(sources::isInstalled).forEach(all::remove);
+    private Connection connect(Environment environment) {
+        disconnect();
+        try {
+            Connection opened = connector.apply(environment);
+            connection = opened;
+            return opened;
+        } catch (RuntimeException invalid) {
+            String reason = invalid.getMessage() + ". " + ConnectionSettings.HINT;
+            throw new IllegalStateException("Cannot import the configuration: " + reason, invalid);
+        }
     }
 
-    /**
-     * Takes over the imports of a bootstrap context and closes them, so that a push remains a single change.
-     *
-     * @param other loaded imports, whose sources are now in this environment with a lower precedence
-     */
-    public void absorb(ConfigImport other) {
-        other.close();
-        watch.close();
-        boolean isReachable = watch.outage == null;
-        files.absorb(other.files);
-        sources.absorb(other.sources);
-        processors.inherit(other.processors);
-        watch = new FileWatch(client, files.selection(), thread);
-        watch.await(isReachable ? deadline : Duration.ZERO, true);
+    private void disconnect() {
+        Optional.ofNullable(watch).ifPresent(FileWatch::close);
+        Optional.ofNullable(connection).ifPresent(open -> open.client.close());
+    }
+
+    /** Adds an empty {@code decrypted} source to a refresh, which would keep the old one if no secret remains. */
+    void prepareRefresh(ConfigurableEnvironment temporary) {
+        MutablePropertySources all = temporary.getPropertySources();
+        ConfigurableApplicationContext live = context;
+        if (live != null
+                && live.getEnvironment().getPropertySources().contains(Copies.DECRYPTED)
+                && sources.current().sources().keySet().stream().allMatch(all::contains)) {
+            all.addFirst(new MapPropertySource(Copies.DECRYPTED, Map.of()));
+        }
     }
 
     /**
      * Connects the imports to the context that will receive their changes.
      *
-     * @param context the context, which has no beans yet
-     * @param applied the post-processors of its environment, which differ from those of a bootstrap context
+     * @param created the context, which has no beans yet
      */
-    public void attach(ConfigurableApplicationContext context, PostProcessors applied) {
-        applied.inherit(processors);
-        processors = applied;
+    public void attach(ConfigurableApplicationContext created) {
+        context = created;
         if (Libraries.HAS_CLOUD) {
-            ConfigurableEnvironment own = context.getEnvironment();
-            RefreshLink.of(own).closed().forEach(closed -> applied.inherit(closed.processors));
-            PropertySource<?> decrypted = own.getPropertySources().get(CloudRefresh.DECRYPTED);
-            if (decrypted != null) {
-                own.getPropertySources().replace(decrypted.getName(), sources.follow(decrypted.getName(), decrypted));
-            }
-            CloudRefresh.retainLink(context, RefreshLink.add(own, this));
+            CloudRefresh.retainLink(created);
+        }
+    }
+
+    /**
+     * Passes the reloads of the client's SSL bundle on to the client.
+     *
+     * @param reloaded the application's bundles
+     */
+    public void follow(SslBundles reloaded) {
+        DefaultSslBundleRegistry own = Objects.requireNonNull(connection).bundles;
+        for (String name : own.getBundleNames()) {
+            reloaded.addBundleUpdateHandler(name, bundle -> own.updateBundle(name, bundle));
         }
     }
 
     /**
      * Starts applying changes, including those since the first load.
      *
-     * @param context the attached context, which has started
+     * @param started the attached context
      * @param target its part in each update
      */
-    public void start(ConfigurableApplicationContext context, ConfigUpdates.Target target) {
-        updates = new ConfigUpdates(watch, files, new Replay(context, sources, processors), target, thread);
+    public void start(ConfigurableApplicationContext started, Target target) {
+        Copies copies = new Copies(started, sources, derived);
+        updates = new ConfigUpdates(Objects.requireNonNull(watch), files, copies, link, target, thread);
         updates.start();
     }
 
     /** {@return the health details, which contain no values} */
     public Map<String, Object> details() {
-        Version version = sources.version();
+        Version version = sources.current();
         Map<String, Object> details = new LinkedHashMap<>(Map.of("revision", version.revision()));
         details.put("files", version.files());
         List<String> problems = updates == null ? List.of() : updates.problems().toList();
@@ -195,6 +213,14 @@ public final class ConfigImport implements AutoCloseable {
             details.put("problems", problems);
         }
         return details;
+    }
+
+    boolean isEmpty() {
+        return connection == null;
+    }
+
+    boolean isAttached() {
+        return context != null;
     }
 
     boolean isClosed() {
@@ -205,6 +231,6 @@ public final class ConfigImport implements AutoCloseable {
     public void close() {
         Optional.ofNullable(updates).ifPresent(ConfigUpdates::stop);
         thread.shutdown();
-        client.close();
+        disconnect();
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.client.KeyValue;
 import io.balsa.spring.internal.config.UnusableConfigException.InPostProcessor;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.DateTimeException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,44 +20,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.core.convert.ConversionException;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
 
 /** Applies changed files to a running application, one version at a time, and reports what prevents that. */
-public final class ConfigUpdates {
+final class ConfigUpdates {
     private static final Log LOG = LogFactory.getLog(ConfigUpdates.class);
     /** Bounded, because a listener may be waiting for the shutdown, as in {@code System.exit}. */
     private static final long STOP_SECONDS = 10;
 
-    private static final long RETRY_SECONDS_MAX = 60;
-
-    /** The application's part in an update. */
-    public interface Target {
-        /**
-         * Runs the refresh of the beans.
-         *
-         * @param refresh the action that destroys and recreates them
-         */
-        void refresh(Runnable refresh);
-
-        /**
-         * Announces a change, after the beans have been refreshed.
-         *
-         * @param revision the revision of the files
-         * @param names the names of the changed properties
-         */
-        void changed(long revision, Set<String> names);
-    }
+    /** Each retry of a failed refresh rebinds the beans, so they end after about two minutes. */
+    private static final long RETRY_SECONDS_MAX = 63;
 
     private final FileWatch watch;
     private final ImportedFiles files;
-    private final Replay replay;
+    private final Copies copies;
     private final ImportedSources sources;
-    private final Target target;
+    private final ConfigImport.Target target;
     private final ScheduledExecutorService thread;
-    private final CreationGate gate = new CreationGate();
     private final @Nullable CloudRefresh cloud;
-    /** Held while a change is applied. Spring Cloud's refresh takes the same lock, so the two never run concurrently. */
-    private final Object lock;
 
     private final AtomicBoolean isQueued = new AtomicBoolean();
     private final ReentrantLock updating = new ReentrantLock();
@@ -69,25 +49,26 @@ public final class ConfigUpdates {
     private @Nullable Map<String, KeyValue> rejected;
 
     private @Nullable Future<?> retry;
-    private Set<String> logged = Set.of();
+    private boolean hasLoggedOutage;
+    private boolean hasLoggedIncomplete;
 
-    ConfigUpdates(FileWatch watch, ImportedFiles files, Replay replay, Target target, ScheduledExecutorService thread) {
+    ConfigUpdates(
+            FileWatch watch,
+            ImportedFiles files,
+            Copies copies,
+            PropertySource<?> link,
+            ConfigImport.Target target,
+            ScheduledExecutorService thread) {
         this.watch = watch;
         this.files = files;
-        this.replay = replay;
+        this.copies = copies;
         this.target = target;
         this.thread = thread;
-        sources = replay.sources();
-        cloud = Libraries.HAS_CLOUD ? new CloudRefresh(replay.context(), gate) : null;
-        lock = cloud == null ? replay.context().getEnvironment() : cloud.lock();
+        sources = copies.sources();
+        cloud = Libraries.HAS_CLOUD ? CloudRefresh.of(copies, link) : null;
     }
 
     void start() {
-        if (cloud != null) {
-            Runnable decryptAgain = () -> replay.install(replay.plan(sources.version()), gate);
-            cloud.afterBootstrapRefresh(updating::isHeldByCurrentThread, () -> attempt(decryptAgain));
-        }
-        logWarnings();
         watch.subscribe(() -> {
             if (!isQueued.getAndSet(true)) {
                 thread.execute(this::update);
@@ -116,7 +97,7 @@ public final class ConfigUpdates {
 
     private void apply(FileWatch.Snapshot snapshot, long waited) {
         try {
-            Version version = files.parse(snapshot, sources.version());
+            Version version = files.parse(snapshot, sources.current());
             // A reconnection must not repeat a rejected change.
             if (!snapshot.files().equals(rejected)) {
                 rejected = snapshot.files();
@@ -127,7 +108,7 @@ public final class ConfigUpdates {
                 LOG.warn("Keeping the last good configuration: " + unusable.getMessage());
             }
             rejection = unusable.getMessage();
-            if (unusable instanceof InPostProcessor) {
+            if (unusable instanceof InPostProcessor failed && (waited < RETRY_SECONDS_MAX || failed.isOutage)) {
                 rejected = null;
                 long pause = Math.min(2 * waited + 1, RETRY_SECONDS_MAX);
                 retry = thread.schedule(() -> update(snapshot, pause), pause, TimeUnit.SECONDS);
@@ -137,19 +118,22 @@ public final class ConfigUpdates {
 
     /** @throws UnusableConfigException if the application keeps its values */
     private void apply(Version version) {
-        Set<String> names = version.changesSince(sources.version());
-        synchronized (lock) {
-            if (names.isEmpty()) {
-                sources.relabel(version);
-            } else {
-                Replay.Change revert = replay.install(replay.plan(version), gate);
+        Set<String> names = version.changesSince(sources.current());
+        checkEncrypted(version, names);
+        if (names.isEmpty()) {
+            sources.switchTo(version);
+        } else if (cloud == null) {
+            copies.checkDerived(version, source -> true);
+            copies.planSwitch(version).run();
+            refreshFailure = null;
+        } else {
+            synchronized (cloud.lock()) {
                 refreshFailure = null;
-                target.refresh(() -> refreshOrRevert(version, revert, names));
+                target.refresh(() -> refreshOrRevert(cloud, version));
             }
         }
         rejected = null;
         rejection = null;
-        logWarnings();
         if (!names.isEmpty()) {
             LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
                     + names.size());
@@ -157,45 +141,79 @@ public final class ConfigUpdates {
         }
     }
 
-    /** Only creating a bean shows whether it accepts a value, so a bad value is in the environment until then. */
-    private void refreshOrRevert(Version version, Replay.Change revert, Set<String> names) {
-        List<Runnable> steps = cloud == null ? List.of() : cloud.steps(names);
-        RedactedException invalid = refreshUntilInvalid(steps);
-        if (invalid == null) {
-            return;
+    /** Reads the changed values through jasypt, which decrypts them only then, and rejects unusable {@code {cipher}} ones. */
+    private void checkEncrypted(Version version, Set<String> names) {
+        for (PropertySource<?> source : version.sources().values()) {
+            List<String> own = names.stream().filter(source::containsProperty).toList();
+            PropertySource<?> wrapped = own.isEmpty() ? source : Libraries.wrap(copies.context(), source);
+            for (String name : own) {
+                String value;
+                try {
+                    value = String.valueOf(wrapped.getProperty(name));
+                } catch (RuntimeException failure) {
+                    throw new UnusableConfigException(source.getName() + " fails while decrypting property '" + name
+                            + "': " + new RedactedException(failure).getMessage());
+                }
+                if (value.startsWith("{cipher}") && Libraries.HAS_CLOUD && cloud == null) {
+                    throw new UnusableConfigException("'" + name + "' is encrypted, and Spring Cloud's refresh is"
+                            + " disabled; revert it, or restart the application");
+                }
+            }
         }
-        Replay.Change change = replay.install(revert, gate);
-        if (refreshUntilInvalid(steps) == null) {
-            throw new UnusableConfigException("revision " + version.revision() + " has a value that does not bind: "
-                    + invalid.getMessage() + ". It holds back later pushes too; revert it, or restart the application");
-        }
-        replay.install(change, gate); // The change is not the cause, and a broken bean must not block all changes.
-        steps.forEach(this::attempt);
     }
 
-    /** Refreshes the beans, and returns the first failure that an invalid value explains. */
-    private @Nullable RedactedException refreshUntilInvalid(List<Runnable> steps) {
-        for (Runnable step : steps) {
+    /**
+     * Only a refresh shows whether the post-processors and beans accept a version. If not, a second one restores the
+     * previous version, and with it the sources that the first has replaced or stopped, such as Azure Key Vault's.
+     */
+    private void refreshOrRevert(CloudRefresh refresh, Version version) {
+        Version previous = sources.current();
+        Set<String> present = Copies.byName(copies.context().getEnvironment()).keySet();
+        Throwable failure = refresh(refresh, version);
+        if (failure == null) {
+            return;
+        }
+        boolean isApplied = refresh.hasApplied();
+        copies.removeDerivedExcept(present);
+        Throwable again = refresh(refresh, previous);
+        String reason = new RedactedException(failure).getMessage();
+        if (failure instanceof UnusableConfigException unusable) {
+            throw unusable;
+        } else if (!isApplied) {
+            throw new InPostProcessor(
+                    "the refresh for revision " + version.revision() + " fails with " + reason, again != null);
+        } else if (again == null) {
+            throw new UnusableConfigException("revision " + version.revision() + " has a value that does not bind: "
+                    + reason + ". It holds back later pushes too; revert it, or restart the application");
+        }
+        // The change is not the cause, and a broken bean must not block all changes.
+        refresh.steps(version).forEach(this::attempt);
+    }
+
+    /** Returns the first failure that prevents a version, or that an invalid value explains, and reports the others. */
+    private @Nullable Throwable refresh(CloudRefresh refresh, Version version) {
+        for (Runnable step : refresh.steps(version)) {
             Throwable failure = run(step);
-            if (failure != null && isInvalidValue(failure)) {
-                return new RedactedException(failure);
+            if (failure != null && (!refresh.hasApplied() || isInvalidValue(failure))) {
+                return failure;
             }
             report(failure);
         }
         return null;
     }
 
-    /** Logs each state of the watch and of the files when it begins, although its description may change. */
+    /** Logs an outage and an incomplete push when they begin, although their descriptions may change. */
     private void logWarnings() {
-        Map<String, @Nullable String> states = new LinkedHashMap<>();
         String outage = watch.outage;
-        states.put("outage", outage == null ? null : "cannot read the configuration; retrying: " + outage);
-        states.put("incomplete", incomplete());
-        states.values().removeIf(Objects::isNull);
-        Map<String, @Nullable String> begun = new LinkedHashMap<>(states);
-        begun.keySet().removeAll(logged);
-        begun.values().forEach(state -> LOG.warn(StringUtils.capitalize(String.valueOf(state))));
-        logged = states.keySet();
+        String incomplete = incomplete();
+        if (outage != null && !hasLoggedOutage) {
+            LOG.warn("Cannot read the configuration; retrying: " + outage);
+        }
+        if (incomplete != null && !hasLoggedIncomplete) {
+            LOG.warn(StringUtils.capitalize(incomplete));
+        }
+        hasLoggedOutage = outage != null;
+        hasLoggedIncomplete = incomplete != null;
     }
 
     private @Nullable String incomplete() {
@@ -241,8 +259,7 @@ public final class ConfigUpdates {
 
     /** Returns what prevents changes or has failed in the last one, without any value. */
     Stream<String> problems() {
-        return Stream.of(watch.outage, incomplete(), rejection, refreshFailure)
-                .filter(Objects::nonNull);
+        return Stream.of(watch.outage, incomplete(), rejection, refreshFailure).filter(Objects::nonNull);
     }
 
     /** Waits for the current step, so that no bean is created while the context destroys the others. */

@@ -8,7 +8,6 @@ import io.balsa.client.Change;
 import io.balsa.client.Changes;
 import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
-import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
@@ -45,12 +43,9 @@ final class FileWatch implements WatchListener {
     private final Selection selection;
     private final ScheduledExecutorService timer;
     private final CountDownLatch responded = new CountDownLatch(1);
-    /** Also opens if all servers fail. */
-    private final CountDownLatch settled = new CountDownLatch(1);
 
     private volatile Runnable listener = () -> {};
     private final AtomicReference<@Nullable Snapshot> pending = new AtomicReference<>();
-    private volatile CompletableFuture<Watch> opened = new CompletableFuture<>();
     private volatile boolean isClosed;
 
     /** Why no files can be read. Like the next field, only this class writes it. */
@@ -74,15 +69,10 @@ final class FileWatch implements WatchListener {
         open();
     }
 
-    /**
-     * Waits for complete files or a denial, and returns whether either has arrived.
-     *
-     * @param waitsForOutage whether to keep waiting after all servers have failed
-     */
-    boolean await(Duration deadline, boolean waitsForOutage) {
+    /** Waits for complete files or a denial. */
+    void await(Duration deadline) {
         try {
-            boolean unused = (waitsForOutage ? responded : settled).await(NANOSECONDS.convert(deadline), NANOSECONDS);
-            return responded.getCount() == 0;
+            boolean unused = responded.await(NANOSECONDS.convert(deadline), NANOSECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while importing the configuration", interrupted);
@@ -90,17 +80,15 @@ final class FileWatch implements WatchListener {
     }
 
     private void open() {
-        reset(0);
-        opened = client.watchAsync(selection.watched().initial(), this);
-        if (isClosed) {
-            close();
+        if (!isClosed) {
+            reset(0);
+            var unused = client.watchAsync(selection.watched().initial(), this);
         }
     }
 
-    /** Ends the watch before its client does. */
+    /** Ends the retries after a denial. */
     void close() {
         isClosed = true;
-        var unused = opened.thenAccept(Watch::close);
     }
 
     /** Calls a listener, which must not block, now and whenever the files or the outage may have changed. */
@@ -161,7 +149,6 @@ final class FileWatch implements WatchListener {
             pending.set(new Snapshot(revision, Map.copyOf(files), Set.copyOf(deleted)));
             incomplete = null;
             responded.countDown();
-            settled.countDown();
         } else {
             incomplete = "a push or rollback of '" + markers.get(markers.firstKey()) + "' is incomplete";
         }
@@ -171,7 +158,6 @@ final class FileWatch implements WatchListener {
     @Override
     public void disconnected(String reason) {
         outage = reason;
-        settled.countDown();
         listener.run();
     }
 

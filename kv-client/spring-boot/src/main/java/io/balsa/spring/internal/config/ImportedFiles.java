@@ -3,10 +3,8 @@ package io.balsa.spring.internal.config;
 import io.balsa.client.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,21 +12,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.PropertySource;
 
 /** Determines which keys an application imports, and turns a snapshot of them into a {@link Version}. */
 final class ImportedFiles {
-    /** Both with the highest precedence first. */
-    private final Map<Slot, List<Location.File>> filesBySlot = new LinkedHashMap<>();
+    /** The files of a slot, highest precedence first, and the parser for the profiles of its context. */
+    private record Part(Slot slot, List<Location.File> files, FileParser parser) {}
+
+    /** Highest precedence first. */
+    private final List<Part> parts = new ArrayList<>();
 
     private final Map<Location, List<Location.File>> filesByLocation = new LinkedHashMap<>();
-    private final FileParser parser;
-    /** The parser of each slot of a bootstrap context, which can have other profiles. */
-    private final Map<Slot, FileParser> bootstrapParsers = new HashMap<>();
+    private final @Nullable ClassLoader classLoader;
+    private List<String> extensions = List.of();
 
-    ImportedFiles(List<Slot> slots, Environment environment, @Nullable ClassLoader classLoader) {
-        parser = new FileParser(environment, classLoader);
+    ImportedFiles(@Nullable ClassLoader classLoader) {
+        this.classLoader = classLoader;
+    }
+
+    /** Adds the slots of a context, highest precedence first, above those of its bootstrap context. */
+    void add(List<Slot> slots, Environment environment) {
+        FileParser parser = new FileParser(environment, classLoader);
+        extensions = parser.extensions();
+        Set<String> keys = new HashSet<>();
         List<String> profiles = new ArrayList<>();
         String[] active = environment.getActiveProfiles();
         for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
@@ -36,7 +43,7 @@ final class ImportedFiles {
         }
         for (Slot slot : slots) {
             List<Location.File> files = new ArrayList<>();
-            List<Location> locations = slot.locations(parser.extensions());
+            List<Location> locations = slot.locations(extensions);
             // Within a group, the profile counts more than the location.
             for (String variant : slot.isProfileSpecific() ? profiles : List.of("")) {
                 for (Location location : locations) {
@@ -50,29 +57,18 @@ final class ImportedFiles {
                     known.addAll(ofLocation);
                 }
             }
-            filesBySlot.put(slot, files);
+            files.removeIf(file -> !keys.add(file.key())); // Spring loads a file once in each context.
+            parts.add(slots.indexOf(slot), new Part(slot, files, parser));
         }
     }
 
-    /** Adds the slots of a bootstrap context, with the lowest precedence. */
-    void absorb(ImportedFiles other) {
-        other.filesBySlot.forEach((slot, files) -> {
-            if (filesBySlot.keySet().stream().noneMatch(own -> own.name().equals(slot.name()))) {
-                filesBySlot.put(slot, files);
-                bootstrapParsers.put(slot, other.parser);
-            }
-        });
-        other.filesByLocation.forEach(filesByLocation::putIfAbsent);
-    }
-
     Selection selection() {
-        return new Selection(
-                filesByLocation.keySet(), filesBySlot.values().stream().flatMap(List::stream));
+        return new Selection(filesByLocation.keySet(), parts.stream().flatMap(part -> part.files.stream()));
     }
 
     /** Describes what a version lacks if a slot's import is mandatory. */
     Optional<String> missing(Slot slot, Version version) {
-        List<Location> locations = slot.locations(parser.extensions());
+        List<Location> locations = slot.locations(extensions);
         for (Location location : locations) {
             String key = location.isFile() ? location.files("").get(0).key() : null;
             if (key != null && !location.isOptional() && !version.files().contains(key)) {
@@ -109,26 +105,20 @@ final class ImportedFiles {
                         location.stems().get(0) + "*", "is missing, as in a new, empty cluster; push the files again");
             }
         }
-        Set<String> found = new LinkedHashSet<>();
-        Map<Slot, List<PropertySource<?>>> documents = new LinkedHashMap<>();
-        Set<String> foundInBootstrap = new HashSet<>();
-        filesBySlot.forEach((slot, files) -> {
-            FileParser own = bootstrapParsers.getOrDefault(slot, parser);
-            List<PropertySource<?>> ofSlot = new ArrayList<>();
-            for (Location.File file : files) {
+        Map<Slot, List<EnumerablePropertySource<?>>> documents = new LinkedHashMap<>();
+        for (Part part : parts) {
+            List<EnumerablePropertySource<?>> ofSlot = new ArrayList<>();
+            for (Location.File file : part.files) {
                 KeyValue stored = snapshot.files().get(file.key());
-                if (stored == null) {
-                    continue;
-                }
-                // Spring loads a file once in each context.
-                boolean isNew = found.add(file.key());
-                boolean isInBootstrap = bootstrapParsers.containsKey(slot);
-                if (isInBootstrap ? foundInBootstrap.add(file.key()) : isNew) {
-                    ofSlot.addAll(own.parse(file.key(), file.extension(), stored.valueBytes()));
+                if (stored != null) {
+                    ofSlot.addAll(part.parser.parse(file.key(), file.extension(), stored.valueBytes()));
                 }
             }
-            documents.put(slot, ofSlot);
-        });
-        return new Version(snapshot.revision(), List.copyOf(found), documents);
+            documents.putIfAbsent(part.slot, ofSlot);
+        }
+        return Version.of(
+                snapshot.revision(),
+                selection().files.stream().filter(existing::contains).toList(),
+                documents);
     }
 }

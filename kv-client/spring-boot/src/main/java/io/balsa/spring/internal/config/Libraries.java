@@ -29,4 +29,13 @@ final class Libraries {
     static PropertySource<?> unwrap(PropertySource<?> source) {
         return HAS_JASYPT && source instanceof EncryptablePropertySource<?> own ? unwrap(own.getDelegate()) : source;
     }
+
+    /** Makes jasypt's wrapper of a view read its values again. */
+    static void clearCache(PropertySource<?> source) {
+        if (HAS_JASYPT
+                && source instanceof EncryptablePropertySource<?> own
+                && source.getName().startsWith(Slot.SCHEME)) {
+            own.refresh();
+        }
+    }
 }

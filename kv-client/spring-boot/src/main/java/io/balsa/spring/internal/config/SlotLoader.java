@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.config;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
@@ -9,12 +10,12 @@ import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.core.env.PropertySource;
 
-/** Gives Spring Boot the marker of a {@link Slot} in place of its files, or below them if they are already imported. */
+/** Gives Spring Boot the sources of a {@link Slot}. */
 final class SlotLoader implements ConfigDataLoader<SlotLoader.Resource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Resource resource) {
-        List<PropertySource<?>> sources = new ArrayList<>(List.of(resource.slot.marker()));
-        resource.running.forEach(source -> sources.add(1, source)); // A later one has a higher precedence.
+        List<PropertySource<?>> sources = new ArrayList<>(resource.sources);
+        Collections.reverse(sources); // A later one has a higher precedence.
         return resource.slot.isProfileSpecific()
                 ? new ConfigData(sources, ConfigData.Option.PROFILE_SPECIFIC)
                 : new ConfigData(sources);
@@ -22,11 +23,11 @@ final class SlotLoader implements ConfigDataLoader<SlotLoader.Resource> {
 
     static final class Resource extends ConfigDataResource {
         private final Slot slot;
-        private final List<PropertySource<?>> running;
+        private final List<PropertySource<?>> sources;
 
-        Resource(Slot slot, RefreshLink link) {
+        Resource(Slot slot, List<PropertySource<?>> sources) {
             this.slot = slot;
-            running = link.sources(slot);
+            this.sources = sources;
         }
 
         @Override

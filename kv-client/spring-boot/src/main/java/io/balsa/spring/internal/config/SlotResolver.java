@@ -38,8 +38,8 @@ final class SlotResolver implements ConfigDataLocationResolver<SlotLoader.Resour
         String[] names =
                 initial.bind("spring.config.name", String[].class).orElse(new String[] {Location.DEFAULT_NAME});
         Slot slot = new Slot(location, List.of(names), isProfileSpecific);
-        RefreshLink link =
-                RefreshLink.from(initial.bind(RefreshLink.NAME, Object.class).orElse(null));
-        return List.of(new SlotLoader.Resource(slot, link));
+        Object link = initial.bind(Startup.LINK, Object.class).orElse(null);
+        return List.of(
+                new SlotLoader.Resource(slot, link instanceof Startup startup ? startup.sources(slot) : List.of()));
     }
 }

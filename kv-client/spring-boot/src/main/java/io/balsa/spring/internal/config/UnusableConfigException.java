@@ -16,8 +16,12 @@ sealed class UnusableConfigException extends IllegalStateException {
     static final class InPostProcessor extends UnusableConfigException {
         private static final long serialVersionUID = 1;
 
-        InPostProcessor(String problem) {
+        /** Whether it also fails with the last good files. */
+        final boolean isOutage;
+
+        InPostProcessor(String problem, boolean isOutage) {
             super(problem);
+            this.isOutage = isOutage;
         }
     }
 }

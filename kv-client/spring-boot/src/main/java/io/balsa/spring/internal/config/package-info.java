@@ -1,11 +1,11 @@
 /**
  * Implements {@code spring.config.import=balsa:PREFIX}. This package is not part of the public API.
  *
- * <p>While Spring Boot processes imports, {@code SlotResolver} only marks their positions among the property sources.
- * {@code ConfigImport} fills those directly afterwards, so that the other environment post-processors see the files.
- * {@code PostProcessors} keeps a {@code Run} for each of them, with what it has read and written. {@code ConfigUpdates}
- * applies later changes: {@code Replay} puts the new files into a trial environment, where only the post-processors that
- * have read a changed property run again, and {@code ImportedSources} switches the application to the result in one step.
+ * <p>While Spring Boot processes imports, {@code SlotResolver} and {@code SlotLoader} only place empty property sources,
+ * because a local file that is not loaded yet may configure the connection. {@code Startup} has {@code ConfigImport} fill
+ * them directly afterwards, so that later post-processors see the files. {@code ConfigUpdates} applies each push: through
+ * {@code CloudRefresh} if the application has Spring Cloud, or else by switching {@code ImportedSources}. {@code Copies}
+ * holds back a push that a post-processor's copy would hide. No class runs, wraps or observes another post-processor.
  */
 @NullMarked
 package io.balsa.spring.internal.config;
