@@ -129,13 +129,20 @@ class ConfigPostProcessingIT {
         }
     }
 
-    @Test
-    void aSecretIsHeldBackIfTheRefreshIsDisabled() {
-        files.push("application.yml", "password: plain");
-        try (Instance instance = files.start(Encryption.KEYS)) {
-            files.push("application.yml", "password: '" + Encryption.CIPHER.encrypt("first") + "'");
-            eventually(() -> details(instance).contains("'password' is encrypted"));
-            assertThat(instance.resolve("${password}")).isEqualTo("plain");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangedSecretIsHeldBackIfTheRefreshIsDisabled(boolean bootstrap) {
+        String password = "password: '" + Encryption.CIPHER.encrypt("first") + "'";
+        files.push("application.yml", password);
+        try (Instance instance = start(
+                Encryption.CIPHER,
+                "spring.cloud.refresh.enabled=false",
+                "spring.cloud.bootstrap.enabled=" + bootstrap)) {
+            files.push("application.yml", password + "\ntoken: '" + Encryption.CIPHER.encrypt("second") + "'");
+            eventually(() -> details(instance).contains("'token' is encrypted"));
+            files.push("application.yml", "password: plain");
+            eventually(() -> details(instance).contains("would hide the change of 'password'"));
+            assertThat(instance.resolve("${password} ${token:none}")).isEqualTo("first none");
         }
     }
 

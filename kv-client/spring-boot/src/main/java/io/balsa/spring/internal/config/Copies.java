@@ -43,7 +43,7 @@ record Copies(ConfigurableApplicationContext context, ImportedSources sources, S
         Version current = sources.current();
         Set<String> changed = new TreeSet<>(Version.differences(current.values(), next.values()));
         byName(context.getEnvironment()).forEach((name, source) -> {
-            if (derived.contains(name) && isStale.test(source)) {
+            if ((derived.contains(name) || name.equals(DECRYPTED)) && isStale.test(source)) {
                 var roots = names(source).map(Layers::root).collect(Collectors.toSet());
                 for (String property : changed) {
                     if (source.containsProperty(property) || roots.contains(Layers.root(property))) {
