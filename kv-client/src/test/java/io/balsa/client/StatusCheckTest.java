@@ -204,6 +204,29 @@ final class StatusCheckTest {
     }
 
     @Test
+    void writesContinueWhenAGatewayBeginsToRemoveOffers() {
+        assertThat(client.put("k")).isNotDone();
+        client.next(STATUS).respond(OFFER);
+        client.next(PUT).respond(Response.written(1));
+        client.advanceMillis(61_000);
+        Response later = Response.json(200, OFFER.body().replace("\"commitIndex\":1", "\"commitIndex\":9"));
+
+        var put = client.put("k");
+        client.next(STATUS).respond(later);
+        Sent outdated = client.awaitNext("/v1/");
+        assertThat(outdated.id()).isEqualTo("2@7");
+        outdated.respond(FORGOTTEN.with("Kv-Write-Since", "-1"));
+        client.next(STATUS).respond(later);
+        Sent retry = client.awaitNext(PUT);
+        assertThat(retry.id()).isEqualTo("2@9");
+        retry.respond(Response.written(2));
+
+        assertThat(put).isCompleted();
+        assertThat(client.put("k")).isNotDone();
+        assertThat(client.next(PUT).id()).isEqualTo("none");
+    }
+
+    @Test
     void slowStatusSuppliesTheIndexThatReplacesAProvisionalOne() {
         assertThat(client.put("k", CallOption.deadline(Duration.ofSeconds(2)))).isNotDone();
         client.advanceMillis(600);

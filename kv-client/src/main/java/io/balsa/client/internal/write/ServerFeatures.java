@@ -95,6 +95,11 @@ public final class ServerFeatures {
         sessions = Sessions.OFFERED;
     }
 
+    /** Stops using sessions for new writes until the next offer. */
+    synchronized void withdrawOffer() {
+        sessions = Sessions.NOT_OFFERED;
+    }
+
     /** Records a successful write whose response offers no sessions, as behind a gateway that drops the header. */
     synchronized void recordMissingOffer() {
         sessions = sessions == Sessions.UNKNOWN ? Sessions.NOT_OFFERED : sessions;

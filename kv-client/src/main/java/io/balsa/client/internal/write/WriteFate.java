@@ -244,7 +244,10 @@ public final class WriteFate {
             id.refreshIndex(features().firstRecentSince());
             return Step.RESEND;
         }
-        // A status has a newer revision, and a newer log index too if a gateway drops the offers.
+        if (id != null) {
+            features().withdrawOffer(); // A gateway drops the offers, so later writes get no ID.
+        }
+        // A status has a newer revision and log index.
         needsNewRevision = true;
         return Step.REFRESH_REVISION;
     }
