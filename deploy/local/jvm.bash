@@ -9,14 +9,18 @@ JAVA_BUILD=
 JAVA_MAJOR=
 EXIT_NO_JAVA=3
 
-# Switches to C.UTF-8 if the locale is ASCII, as under cron, because the JVM could not handle non-ASCII file names otherwise.
-# This has no effect if C.UTF-8 is not installed.
+# Switches to C.UTF-8, if it is installed. Saves the caller's LC_ALL, so that the subcommands `lock`, `elect` and `pull` can restore
+# it for their child processes.
 LOCALE_FLAG=
-if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
-  # Saves the caller's LC_ALL, so that the subcommands `lock`, `elect` and `pull` can restore it for their child processes.
-  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL}
+use_utf8() {
+  LOCALE_FLAG=${LOCALE_FLAG:--Dbalsa.callerLocale=${LC_ALL+=$LC_ALL}}
   { export LC_ALL=C.UTF-8; } 2>/dev/null
-fi
+}
+
+# The JVM cannot handle non-ASCII text in an ASCII locale, as under cron. It also uses ASCII if any category names a locale that is
+# not installed, as ssh often forwards, for which `locale` prints a warning.
+CHARMAP=$(locale charmap 2>&1 || true)
+[[ $CHARMAP != ANSI_X3.4-1968 && $CHARMAP != *$'\n'* ]] || use_utf8
 
 # die CODE MESSAGE: prints the message on stderr and exits with the code.
 die() {
@@ -140,6 +144,8 @@ launch_code() {
     restore | recover | shrink) store_flags ;;
     *) command_flags ;;
   esac
+  # The names of pushed and pulled files are UTF-8 in every locale.
+  [[ $1 != push && $1 != pull || $CHARMAP == UTF-8 ]] || use_utf8
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
     # If the first argument is an option, the command is unknown here and may be lock, elect or pull.

@@ -94,6 +94,16 @@ final class LocaleTest {
         }
     }
 
+    /** The JVM uses ASCII if any category's locale is missing, although the character set is UTF-8. */
+    @Test
+    void launcherAcceptsNonAsciiArgumentsBesideALocaleThatIsNotInstalled() throws Exception {
+        String launcher = Path.of("../deploy/local/jvm.bash").toAbsolutePath().toString();
+        ServerProcess.Run run = shell(
+                "",
+                "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8 bash -c 'source \"$0\" && balsa help $1' '" + launcher + "' $name");
+        assertThat(run.output()).contains("имя").doesNotContain("LC_ALL=");
+    }
+
     /** It was another directory, of question marks. */
     @Test
     void serverRejectsADataDirectoryPathThatTheLocaleCannotEncode() throws Exception {
