@@ -89,7 +89,6 @@ public final class Membership {
 
     /**
      * Returns the newest version of state machine commands that the log may contain. Every member must support it.
-     * Version 1 is that of the first release.
      */
     public int commandVersion() {
         return commandVersion;

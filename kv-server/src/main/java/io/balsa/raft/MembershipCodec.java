@@ -9,8 +9,7 @@ import java.util.List;
 
 /**
  * Encodes a membership as the command of a log entry, whose index is the membership's revision. Numbers are big-endian,
- * and field sizes are in bytes. Format 2 is used only if the command version is above 1, because the first release
- * cannot read it.
+ * and field sizes are in bytes. Format 2 is used only if the command version is above 1.
  *
  * <pre>
  *   format 1  version:1 = 1 | clusterId | members:4 | member, member, …

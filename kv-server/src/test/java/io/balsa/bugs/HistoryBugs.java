@@ -105,7 +105,7 @@ final class HistoryBugs {
                                 OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
                         .by(HISTORY, "times.hasBegun() && ", ""),
                 tested(
-                                "omitting a value does not raise the formats",
+                                "omitting a value does not mark the state",
                                 "history",
                                 OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
                         .by(HISTORY, "rules.markVersion7Data();", ""),

@@ -123,13 +123,7 @@ final class RejoinTest {
                 BalsaClient client = client(cluster)) {
             cluster.servers().forEach(ServerProcess::kill);
             cluster.forget(cluster.server("n3"));
-            // Like a server that has joined since n3 went down, n2 must ask n1.
-            Path versions = cluster.dataOf("n2").resolve("peer-versions");
-            Files.delete(versions);
             cluster.startAll();
-            await().atMost(LocalNode.WAIT_MAX)
-                    .ignoreExceptions()
-                    .until(() -> Files.readString(versions).contains("n3="));
 
             client.append("queue/", "x");
             client.put("leased", "x", CallOption.ttl(Duration.ofMinutes(10)));

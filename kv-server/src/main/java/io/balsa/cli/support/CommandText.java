@@ -20,15 +20,8 @@ import picocli.CommandLine.ParseResult;
  */
 public record CommandText(String name, List<String> parameters, Map<String, List<String>> options) {
     /** The options that another command needs to reach the same cluster, and to keep values out of the same log. */
-    private static final Set<String> INHERITED = Set.of(
-            "--endpoints",
-            "--cacert",
-            "--cert",
-            "--key",
-            "--token-file",
-            "--timeout",
-            "--write-sessions",
-            "--keys-only");
+    private static final Set<String> INHERITED =
+            Set.of("--endpoints", "--cacert", "--cert", "--key", "--token-file", "--timeout", "--keys-only");
 
     /** Returns the running command, with the arguments that the user gave it. */
     public static CommandText of(CommandLine line) {
@@ -50,7 +43,7 @@ public record CommandText(String name, List<String> parameters, Map<String, List
     /** Adds the connection options that were set by environment variables, for a shell that lacks those variables. */
     public CommandText withVariables(Map<String, String> environment) {
         CommandText command = this;
-        for (String setting : List.of("endpoints", "cacert", "cert", "key", "token-file", "write-sessions")) {
+        for (String setting : List.of("endpoints", "cacert", "cert", "key", "token-file")) {
             String variable = "BALSA_" + setting.toUpperCase(Locale.ROOT).replace('-', '_');
             String value = environment.getOrDefault(variable, "");
             if (!value.isEmpty() && !options.containsKey("--" + setting)) {

@@ -31,7 +31,6 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.kv.CommandVersions;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
@@ -412,9 +411,6 @@ final class AuthManagementTest {
                     "--new-cluster-id=restored",
                     "--long-revisions");
             assertThat(run.exit()).as(run.output()).isZero();
-            // The etcd port has turned history on, which needs a higher version than passwords do.
-            node.startUntilLogged("commands of version " + CommandVersions.HISTORY_OVERHEAD);
-            node.stop();
             int port = Ports.free();
             node.start("--etcd-port=" + port);
             try (EtcdClient restored = EtcdClient.connect(port)) {

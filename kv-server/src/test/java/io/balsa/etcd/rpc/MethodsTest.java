@@ -24,6 +24,7 @@ final class MethodsTest {
         assertThat(Methods.PUT.name()).isEqualTo("etcdserverpb.KV/Put");
         assertThat(Methods.PUT.kind()).isEqualTo(Method.Kind.UNARY);
         assertThat(Methods.LOCK.kind()).isEqualTo(Method.Kind.BLOCKING);
+        assertThat(Methods.CAMPAIGN.kind()).isEqualTo(Method.Kind.BLOCKING);
         assertThat(Methods.OBSERVE.kind()).isEqualTo(Method.Kind.SERVER_STREAM);
         assertThat(Methods.WATCH.kind()).isEqualTo(Method.Kind.BIDIRECTIONAL);
     }

@@ -26,7 +26,8 @@ class OmittedValuesTest {
     private static final int LARGE = RecordedChange.LARGE_VALUE_BYTES;
     private static final int BLOCK_BYTES = 32 << 10;
 
-    private final KvStateMachine machine = new KvStateMachine(new MemoryState());
+    private final MemoryState state = new MemoryState();
+    private final KvStateMachine machine = new KvStateMachine(state);
 
     private void apply(Command command) {
         machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
@@ -84,7 +85,9 @@ class OmittedValuesTest {
 
         apply(new HistoryCommand.Stamp(1));
         assertThat(copiesPerUpdate(LARGE - 1)).isEqualTo(2);
+        assertThat(state.get(Tables.VERSION_7_DATA)).isNull();
         assertThat(copiesPerUpdate(LARGE)).isEqualTo(1);
+        assertThat(state.get(Tables.VERSION_7_DATA)).isNotNull();
 
         assertThat(replay(0)).isEqualTo(revisions(1, 6));
     }
