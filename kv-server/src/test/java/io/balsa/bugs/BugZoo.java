@@ -324,7 +324,7 @@ public final class BugZoo {
                                 "int gap = 0;"),
                 simulated("a candidate never retries its election", "14", "LeaderAfterHealing", "Progress")
                         .within(300)
-                        .from(55)
+                        .from(61)
                         .by(
                                 "raft/Candidate.java",
                                 "            raft.becomePreCandidate(Transition.Trigger.ELECTION_TIMEOUT);",

@@ -42,6 +42,7 @@ final class FlushBugs {
                                 "boolean mayDeferWrite =",
                                 "boolean mayDeferWrite = log.isFlushing() && !log.needsBlockingWrite() ||"),
                 simulated("a blocking write overtakes a flush", ONE_FLUSH)
+                        .from(1_100_000_001L)
                         .by(WRITER, "awaitFlush();\n        if (ready.needsWrite())", "if (ready.needsWrite())"),
                 simulated("a second block is written before the first is durable", ONE_FLUSH)
                         .by(RAFT, "mayDeferWrite && log.isFlushing()", "false"),

@@ -38,7 +38,7 @@ final class LeaseBugs {
                                 "counted / (100 + clockDriftPercent) * (100 - clockDriftPercent)",
                                 "counted"),
                 simulated("a read lease survives a leadership transfer", "9", "LeaseIsExclusive", "ReadsAreFresh")
-                        .from(300)
+                        .from(800)
                         .by("raft/LeadershipTransfer.java", "            leader.readLease().release();\n", ""),
                 scripted(
                                 "read leases resume after a transfer times out",

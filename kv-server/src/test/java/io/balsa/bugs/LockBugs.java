@@ -20,6 +20,7 @@ final class LockBugs {
                                 "61",
                                 "OutcomesFollowTheLog",
                                 "FencedWritesRequireTheLock")
+                        .from(23)
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder >= fenced.fence())"),
                 simulated("a waiter is reported as the lock holder", "61", "OneHolder")
                         .by(
@@ -42,6 +43,7 @@ final class LockBugs {
                                 "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                 "leases.deadline(next.ttlMillis())"),
                 simulated("an expired waiter acquires the lock", "66", "OutcomesFollowTheLog", "ReadsAreCommitted")
+                        .from(6)
                         .by(
                                 new Patch(
                                         "kv/machine/LockTable.java",

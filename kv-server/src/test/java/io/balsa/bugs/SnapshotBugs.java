@@ -62,6 +62,7 @@ final class SnapshotBugs {
                                 "Check",
                                 "NoException")
                         .within(300)
+                        .from(28)
                         .by(
                                 new Patch(
                                         "raft/Follower.java",

@@ -23,7 +23,7 @@ final class TransactionBugs {
                                 "return rejected.outcome;",
                                 "keys.setAll(draft.changed, draft.order); return rejected.outcome;"),
                 seenByClients("(seen by clients) a late retry of an append is applied twice", "22", "AppendedOnce")
-                        .from(600)
+                        .from(1_770)
                         .by(
                                 "kv/machine/IdempotencyTable.java",
                                 "new Attempt(oldest).outcome().revision();",

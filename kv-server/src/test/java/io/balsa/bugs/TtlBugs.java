@@ -60,6 +60,7 @@ final class TtlBugs {
                                 "60",
                                 "WatchesFollowTheLog",
                                 "ReadsFollowTheLog")
+                        .from(74)
                         .by(TABLE, "records.remove(Tables.keyOfLeaseRecord(lease, key));", ""));
     }
 }
