@@ -16,6 +16,7 @@ final class TtlBugs {
     static List<Bug> all() {
         return List.of(
                 simulated("lease time includes the time between a server's terms as leader", "57", "LeasesLastTheirTtl")
+                        .from(50)
                         .by(
                                 TIME,
                                 "            unreplicatedNanos = 0;\n            lastProposedIndex",
