@@ -195,6 +195,61 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aChangedEndpointFailsTheStartupAlthoughTheFilesSetItToo() {
+        files.push("application.yml", "balsa.endpoints: " + cluster.url("n1"));
+        OwnPostProcessor.action =
+                environment -> add(environment, "own", Map.of("balsa.endpoints", cluster.url("n1") + "/"));
+        assertThatThrownBy(files::start).hasMessageContaining("EnvironmentPostProcessor has changed balsa.endpoints");
+    }
+
+    @Test
+    void aPushKeepsTheDecryptionThatABeanHasSetUp() throws Exception {
+        files.push("application.yml", "password: " + Encryption.OWN_BEAN.encrypt("first"));
+        try (Instance instance = start(Encryption.OWN_BEAN)) {
+            push("password: " + Encryption.OWN_BEAN.encrypt("first") + "\ntoken: "
+                    + Encryption.OWN_BEAN.encrypt("second"));
+            assertThat(instance.resolve("${password} ${token}")).isEqualTo("first second");
+        }
+    }
+
+    @Test
+    void jasyptsValuesAreDecryptedThroughoutARefresh() throws Exception {
+        String password = "password: '" + Encryption.JASYPT.encrypt("first") + "'\n";
+        files.push("application.yml", password + "host: db1");
+        try (Instance instance = start(Encryption.JASYPT)) {
+            AtomicReference<String> installed = new AtomicReference<>();
+            OwnPostProcessor.action = environment -> installed.set(environment.getProperty("password"));
+            push(password + "host: db2");
+            assertThat(installed).hasValue("first");
+            assertThat(instance.resolve("${password}")).isEqualTo("first");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OWN_SOURCE", "OWN_COPY"})
+    void withoutARefreshANewSecretIsHeldBack(Encryption encryption) {
+        String password = "password: " + encryption.encrypt("first");
+        files.push("application.yml", password);
+        encryption.enable();
+        try (Instance instance = files.start()) {
+            files.push("application.yml", password + "\ntoken: " + encryption.encrypt("second"));
+            eventually(() -> details(instance).contains("'token' is encrypted"));
+            assertThat(instance.resolve("${token:none}")).isEqualTo("none");
+        }
+    }
+
+    @Test
+    void anOverrideOfANameThatNoFileHadHoldsNothingBack() throws Exception {
+        files.push("application.yml", "host: db1");
+        OwnPostProcessor.action = environment -> add(environment, "platform", Map.of("url", "bound"));
+        try (Instance instance = files.start()) {
+            push("host: db2\nurl: one");
+            push("host: db3\nurl: two");
+            assertThat(instance.resolve("${host} ${url}")).isEqualTo("db3 bound");
+        }
+    }
+
+    @Test
     void settingsThatArriveTooLateAreExplained() {
         files.push("application.yml", "host: db1");
         String endpoints = "balsa.endpoints=" + Encryption.CIPHER.encrypt(cluster.url("n1"));

@@ -44,19 +44,37 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
 
     private boolean hasApplied;
 
-    private CloudRefresh(ContextRefresher refresher, Copies copies, PropertySource<?> link) {
+    /** Whether the standard refresh would miss the files, or drop the wrappers that an initializer or bean has given them. */
+    private final boolean isUnsuitable;
+
+    @SuppressWarnings("ReferenceEquality") // Property sources are equal if their names are.
+    private CloudRefresh(
+            ContextRefresher refresher,
+            Copies copies,
+            PropertySource<?> link,
+            Map<String, PropertySource<?>> processed) {
         this.refresher = refresher;
         this.copies = copies;
         this.link = link;
         context = copies.context();
+        Map<String, PropertySource<?>> live = Copies.byName(context.getEnvironment());
+        isUnsuitable = refresher instanceof LegacyContextRefresher
+                || copies.sources().current().sources().keySet().stream()
+                        .filter(name -> live.containsKey(name) && processed.containsKey(name))
+                        .anyMatch(name -> Libraries.unwrap(Objects.requireNonNull(live.get(name)))
+                                != Libraries.unwrap(Objects.requireNonNull(processed.get(name))));
     }
 
-    /** Returns the refresh of a started context, or null if it is disabled. */
-    static @Nullable CloudRefresh of(Copies copies, PropertySource<?> link) {
+    /**
+     * Returns the refresh of a started context, or null if it is disabled.
+     *
+     * @param processed the sources as the last post-processor left them
+     */
+    static @Nullable CloudRefresh of(Copies copies, PropertySource<?> link, Map<String, PropertySource<?>> processed) {
         ConfigurableApplicationContext context = copies.context();
         for (ContextRefresher own :
                 context.getBeansOfType(ContextRefresher.class).values()) {
-            CloudRefresh refresh = new CloudRefresh(own, copies, link);
+            CloudRefresh refresh = new CloudRefresh(own, copies, link, processed);
             refresh.restoreLink();
             context.addApplicationListener(refresh);
             context.getBeanProvider(ConfigurationPropertiesRebinder.class)
@@ -101,7 +119,7 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
     List<Runnable> steps(Version version) {
         hasApplied = false;
         List<Runnable> steps = new ArrayList<>();
-        steps.add(refresher instanceof LegacyContextRefresher ? () -> switchTo(version) : () -> handOver(version));
+        steps.add(isUnsuitable ? () -> switchTo(version) : () -> handOver(version));
         steps.add(() -> context.getBean(RefreshScope.class).refreshAll());
         // Spring Cloud would recreate a bean only on its next use, and its scheduled methods would stop until then.
         for (String name : context.getBeanDefinitionNames()) {
@@ -111,6 +129,11 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
             }
         }
         return steps;
+    }
+
+    /** Returns whether a push decrypts {@code {cipher}} values. */
+    boolean decrypts() {
+        return !isUnsuitable || refresher instanceof LegacyContextRefresher;
     }
 
     /** Returns whether the latest {@link #steps} have changed the environment, so that only beans can have failed. */
@@ -136,12 +159,14 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
         }
     }
 
-    /** With a bootstrap context, the refresh would load only that context's files, so this replaces it. */
+    /** Replaces an unsuitable refresh, and runs no post-processor. */
     private void switchTo(Version version) {
         Set<String> names = version.changesSince(copies.sources().current());
-        copies.checkDerived(version, source -> !source.getName().equals(DECRYPTED));
+        copies.checkDerived(version, source -> !decrypts() || !source.getName().equals(DECRYPTED));
         Runnable change = copies.planSwitch(version);
-        decrypt(version);
+        if (decrypts()) {
+            decrypt(version);
+        }
         change.run();
         hasApplied = true;
         context.publishEvent(new EnvironmentChangeEvent(context, names));

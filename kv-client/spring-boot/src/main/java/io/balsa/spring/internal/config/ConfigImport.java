@@ -3,6 +3,7 @@ package io.balsa.spring.internal.config;
 import io.balsa.client.BalsaClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.config.ConfigDataNotFoundAction;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -60,6 +62,9 @@ public final class ConfigImport implements AutoCloseable {
     final ImportedSources sources = new ImportedSources();
     /** The names of the sources that post-processors have added after the files were loaded. */
     final Set<String> derived = ConcurrentHashMap.newKeySet();
+
+    /** The sources as the last post-processor left them. */
+    volatile Map<String, PropertySource<?>> processed = Map.of();
 
     private final Function<Environment, Connection> connector;
     private final PropertySource<?> link;
@@ -156,10 +161,18 @@ public final class ConfigImport implements AutoCloseable {
         Optional.ofNullable(connection).ifPresent(open -> open.client.close());
     }
 
-    /** Adds an empty {@code decrypted} source to a refresh, which would keep the old one if no secret remains. */
+    /**
+     * Adds an empty {@code decrypted} source to a refresh, which would keep the old one if no secret remains. Also wraps
+     * the files for jasypt, which would do that only after readers have seen the ciphertext.
+     */
     void prepareRefresh(ConfigurableEnvironment temporary) {
         MutablePropertySources all = temporary.getPropertySources();
         ConfigurableApplicationContext live = context;
+        for (PropertySource<?> source : all) {
+            if (live != null && source instanceof OriginTrackedMapPropertySource) {
+                all.replace(source.getName(), Libraries.wrap(live, source));
+            }
+        }
         if (live != null
                 && live.getEnvironment().getPropertySources().contains(Copies.DECRYPTED)
                 && sources.current().sources().keySet().stream().allMatch(all::contains)) {
@@ -198,8 +211,9 @@ public final class ConfigImport implements AutoCloseable {
      * @param target its part in each update
      */
     public void start(ConfigurableApplicationContext started, Target target) {
-        Copies copies = new Copies(started, sources, derived);
-        updates = new ConfigUpdates(Objects.requireNonNull(watch), files, copies, link, target, thread);
+        Copies copies = new Copies(started, sources, derived, new HashSet<>());
+        CloudRefresh cloud = Libraries.HAS_CLOUD ? CloudRefresh.of(copies, link, processed) : null;
+        updates = new ConfigUpdates(Objects.requireNonNull(watch), files, copies, cloud, target, thread);
         updates.start();
     }
 

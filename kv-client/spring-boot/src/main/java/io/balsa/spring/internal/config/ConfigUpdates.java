@@ -56,7 +56,7 @@ final class ConfigUpdates {
             FileWatch watch,
             ImportedFiles files,
             Copies copies,
-            PropertySource<?> link,
+            @Nullable CloudRefresh cloud,
             ConfigImport.Target target,
             ScheduledExecutorService thread) {
         this.watch = watch;
@@ -65,7 +65,7 @@ final class ConfigUpdates {
         this.target = target;
         this.thread = thread;
         sources = copies.sources();
-        cloud = Libraries.HAS_CLOUD ? CloudRefresh.of(copies, link) : null;
+        this.cloud = cloud;
     }
 
     void start() {
@@ -154,9 +154,9 @@ final class ConfigUpdates {
                     throw new UnusableConfigException(source.getName() + " fails while decrypting property '" + name
                             + "': " + new RedactedException(failure).getMessage());
                 }
-                if (value.startsWith("{cipher}") && Libraries.HAS_CLOUD && cloud == null) {
+                if (value.startsWith("{cipher}") && Libraries.HAS_CLOUD && (cloud == null || !cloud.decrypts())) {
                     throw new UnusableConfigException("'" + name + "' is encrypted, and Spring Cloud's refresh is"
-                            + " disabled; revert it, or restart the application");
+                            + " not in use; revert it, or restart the application");
                 }
             }
         }

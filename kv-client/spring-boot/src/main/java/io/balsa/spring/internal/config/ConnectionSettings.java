@@ -26,7 +26,10 @@ final class ConnectionSettings {
                 || binder.bind(ENABLED, Boolean.class).get();
     }
 
-    /** Returns the values by name, without those that the files set: these configure only the application's client. */
+    /**
+     * Returns the values by name. It omits those that the files set to a secret or a placeholder, which a post-processor
+     * may resolve for the application's client.
+     */
     static Map<String, Object> of(Environment environment, Version imported) {
         Map<String, Bindable<?>> types = new HashMap<>(Map.of(ENABLED, Bindable.of(String.class)));
         Binder binder = Binder.get(environment);
@@ -40,12 +43,14 @@ final class ConnectionSettings {
         Map<String, Object> values = new HashMap<>();
         types.forEach((text, type) -> {
             ConfigurationPropertyName name = Layers.root(text);
-            boolean isImported = imported.definitions().keySet().stream()
-                    .map(Layers::root)
+            boolean isResolvedLater = imported.values().entrySet().stream()
+                    .filter(one -> one.getValue().contains("${")
+                            || !Secrets.markerOf(one.getValue()).isEmpty())
+                    .map(one -> Layers.root(one.getKey()))
                     .anyMatch(root -> name.equals(root) || name.isAncestorOf(root));
             values.put(
                     text,
-                    isImported
+                    isResolvedLater
                             ? ""
                             : binder.bind(name, type).map(String::valueOf).orElse(""));
         });

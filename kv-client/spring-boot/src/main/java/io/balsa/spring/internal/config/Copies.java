@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.config;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,10 @@ import org.springframework.core.env.PropertySource;
  * Finds the copies of imported values, such as decrypted ones, that would hide a change.
  *
  * @param derived the names of the sources that post-processors have added after the files were loaded
+ * @param overrides the properties that such a source was found to set although no file did, so that it copies nothing
  */
-record Copies(ConfigurableApplicationContext context, ImportedSources sources, Set<String> derived) {
+record Copies(
+        ConfigurableApplicationContext context, ImportedSources sources, Set<String> derived, Set<String> overrides) {
     /** The name of Spring Cloud's source with the plain text of all {@code {cipher}} values. */
     static final String DECRYPTED = "decrypted";
 
@@ -43,10 +46,12 @@ record Copies(ConfigurableApplicationContext context, ImportedSources sources, S
         Version current = sources.current();
         Set<String> changed = new TreeSet<>(Version.differences(current.values(), next.values()));
         byName(context.getEnvironment()).forEach((name, source) -> {
-            if ((derived.contains(name) || name.equals(DECRYPTED)) && isStale.test(source)) {
+            if (isDerived(name) && !ImportedSources.follows(source) && isStale.test(source)) {
                 var roots = names(source).map(Layers::root).collect(Collectors.toSet());
                 for (String property : changed) {
-                    if (source.containsProperty(property) || roots.contains(Layers.root(property))) {
+                    if (source.containsProperty(property)
+                            ? !isOverride(property)
+                            : roots.contains(Layers.root(property))) {
                         throw hidden(property, name);
                     }
                 }
@@ -57,11 +62,59 @@ record Copies(ConfigurableApplicationContext context, ImportedSources sources, S
         });
     }
 
+    private boolean isDerived(String source) {
+        return derived.contains(source) || source.equals(DECRYPTED);
+    }
+
+    /** Returns whether a derived source has a property that no other source had, as an environment variable might. */
+    private boolean isOverride(String property) {
+        Version current = sources.current();
+        if (!current.values().containsKey(property)
+                && byName(context.getEnvironment()).values().stream()
+                        .filter(other -> !isDerived(other.getName())
+                                && !current.sources().containsKey(other.getName()))
+                        .noneMatch(other -> other.containsProperty(property))) {
+            overrides.add(property);
+        }
+        return overrides.contains(property);
+    }
+
+    /**
+     * Checks that a version adds no secret of a kind that only a post-processor has decrypted, because none will run.
+     *
+     * @throws UnusableConfigException if it does
+     */
+    private void checkNewSecrets(Version next) {
+        Map<String, String> before = sources.current().values();
+        Set<String> markers = new HashSet<>();
+        byName(context.getEnvironment()).forEach((name, source) -> {
+            PropertySource<?> copy = Libraries.unwrap(source);
+            if ((derived.contains(name) || next.sources().containsKey(name)) && !ImportedSources.follows(copy)) {
+                before.forEach((property, text) -> {
+                    String marker = Secrets.markerOf(text);
+                    Object plain = marker.isEmpty() ? null : copy.getProperty(property);
+                    if (plain != null && !plain.toString().startsWith(marker) && !overrides.contains(property)) {
+                        markers.add(marker);
+                    }
+                });
+            }
+        });
+        if (Libraries.HAS_CLOUD) {
+            markers.remove("{cipher}"); // ConfigUpdates knows whether a push decrypts these.
+        }
+        next.values().forEach((property, text) -> {
+            if (!text.equals(before.get(property)) && markers.contains(Secrets.markerOf(text))) {
+                throw new UnusableConfigException("'" + property + "' is encrypted, and its post-processor runs only at"
+                        + " startup; revert it, or restart the application");
+            }
+        });
+    }
+
     /**
      * Returns the action that switches to a version without running any post-processor. It also updates the copies that
      * have replaced imported sources, which keep the values that they have converted.
      *
-     * @throws UnusableConfigException if the version changes such a value
+     * @throws UnusableConfigException if the version changes or adds such a value
      */
     Runnable planSwitch(Version next) {
         Version current = sources.current();
@@ -82,6 +135,7 @@ record Copies(ConfigurableApplicationContext context, ImportedSources sources, S
                 }
             });
         }
+        checkNewSecrets(next);
         return () -> {
             sources.switchTo(next);
             for (PropertySource<?> copy : copies) {

@@ -19,17 +19,18 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.util.Assert;
 
 /**
  * Takes removed values out of {@code @ConfigurationProperties} beans, because {@code spring-cloud-context} 4 rebinds only
  * those that exist. It binds a new instance and copies the affected property, so the other properties never change.
  */
 @Order(Ordered.LOWEST_PRECEDENCE - 1) // After jasypt has wrapped the new sources, and before the rebinding.
-record RemovedValues(ApplicationContext context, ConfigurationPropertiesRebinder rebinder)
+record RemovedValues(ConfigurableApplicationContext context, ConfigurationPropertiesRebinder rebinder)
         implements ApplicationListener<EnvironmentChangeEvent> {
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
@@ -52,20 +53,28 @@ record RemovedValues(ApplicationContext context, ConfigurationPropertiesRebinder
         try {
             var binder = context.getBean(ConfigurationPropertiesBindingPostProcessor.class);
             Object fresh = binder.postProcessBeforeInitialization(instantiateClass(getUserClass(bean)), name);
-            copy(new BeanWrapperImpl(fresh), new BeanWrapperImpl(bean), key.subName(prefix.getNumberOfElements()));
+            copy(
+                    new BeanWrapperImpl(fresh),
+                    new BeanWrapperImpl(bean),
+                    key.subName(prefix.getNumberOfElements()),
+                    context.getBeanFactory().getMergedBeanDefinition(name).getFactoryMethodName() != null);
         } catch (RuntimeException failure) {
             LogFactory.getLog(getClass()).warn("Cannot reset " + key + " in " + name, new RedactedException(failure));
         }
     }
 
     @SuppressWarnings("unchecked") // Both objects have the same class.
-    private static void copy(BeanWrapperImpl from, BeanWrapperImpl to, ConfigurationPropertyName path) {
+    private static void copy(
+            BeanWrapperImpl from, BeanWrapperImpl to, ConfigurationPropertyName path, boolean isFromFactory) {
         for (PropertyDescriptor property : to.getPropertyDescriptors()) {
             String name = property.getName();
             if (name.equalsIgnoreCase(path.getElement(0, UNIFORM))) {
                 Object value = from.getPropertyValue(name);
                 Object old = to.getPropertyValue(name);
-                if (to.isWritableProperty(name)) {
+                if (old != null && value != null && path.getNumberOfElements() > 1 && !(old instanceof Map)) {
+                    copy(new BeanWrapperImpl(value), new BeanWrapperImpl(old), path.subName(1), isFromFactory);
+                } else if (to.isWritableProperty(name)) {
+                    Assert.state(value != null || !isFromFactory, "its @Bean method may have set a default");
                     to.setPropertyValue(name, value);
                 } else if (old instanceof Map<?, ?> map && value instanceof Map<?, ?> entries) {
                     map.keySet().retainAll(entries.keySet());
@@ -73,8 +82,6 @@ record RemovedValues(ApplicationContext context, ConfigurationPropertiesRebinder
                 } else if (old instanceof Collection<?> list && value instanceof Collection<?> elements) {
                     list.clear();
                     ((Collection<Object>) list).addAll(elements);
-                } else if (old != null && value != null && path.getNumberOfElements() > 1) {
-                    copy(new BeanWrapperImpl(value), new BeanWrapperImpl(old), path.subName(1));
                 }
             }
         }

@@ -145,7 +145,8 @@ public final class Startup {
         if (imported.isEmpty()) {
             environment.getPropertySources().remove(LINK);
         } else if (!isBootstrap) {
-            Copies.byName(environment).keySet().stream()
+            imported.processed = Copies.byName(environment);
+            imported.processed.keySet().stream()
                     .filter(name -> !sourcesAtLoad.contains(name))
                     .forEach(imported.derived::add);
         }
