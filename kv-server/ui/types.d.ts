@@ -16,8 +16,8 @@ interface Cluster {
   term: number;
   members: Member[];
   health?: 'healthy' | 'degraded' | 'unavailable' | 'unknown';
-  healthSummary?: string;
-  findings?: Finding[];
+  healthSummary: string;
+  findings: Finding[];
 }
 
 interface Finding {
@@ -53,7 +53,7 @@ interface Operations {
 interface ServerReport {
   status: Status;
   roomBytes: number;
-  quotaFreeBytes?: number;
+  quotaFreeBytes: number;
   followers: { id: ServerId; lag: number; sinceContactMillis: number }[];
   operations: Operations;
 }

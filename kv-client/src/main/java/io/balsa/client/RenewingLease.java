@@ -56,9 +56,9 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private final long id;
     private final Cluster grantor;
-    private volatile long quarterNanos;
+    private final long quarterNanos;
     /** How long the client trusts the lease after a renewal: two thirds of the TTL. */
-    private volatile long aliveNanos;
+    private final long aliveNanos;
 
     private final Leases leases;
     private final RetryPacer.Job job;
@@ -109,17 +109,13 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     RenewingLease(LeaseCalls.Granted granted, Cluster grantor, long grantedAtNanos, Leases leases) {
         this.grantor = grantor;
         this.id = granted.id();
-        setTtl(granted.ttl());
+        this.quarterNanos = granted.ttl().toNanos() / 4;
+        this.aliveNanos = granted.ttl().toNanos() / 3 * 2;
         this.leases = leases;
         this.renewedAtNanos = grantedAtNanos;
         this.renewAtNanos = grantedAtNanos + quarterNanos;
         this.repairAtNanos = grantedAtNanos;
         this.job = leases.newJob();
-    }
-
-    private void setTtl(Duration ttl) {
-        quarterNanos = ttl.toNanos() / 4;
-        aliveNanos = ttl.toNanos() / 3 * 2;
     }
 
     /** Keeps renewing this lease after its time has run out, for as long as the servers have it. */
@@ -263,15 +259,14 @@ final class RenewingLease extends Supervisor.Task implements Lease {
                 // Leases that began together would overlap forever, so the next renewal of the later one comes early.
                 boolean isEarly = leases.wouldRenewalsOverlap();
                 var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
-                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, isEarly, granted, failure));
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, isEarly, failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
         }
     }
 
-    private void renewalEnded(
-            long sentAtNanos, boolean isEarly, LeaseCalls.Granted granted, @Nullable Throwable failure) {
+    private void renewalEnded(long sentAtNanos, boolean isEarly, @Nullable Throwable failure) {
         try {
             if (failure == null) {
                 renewed(sentAtNanos, isEarly);

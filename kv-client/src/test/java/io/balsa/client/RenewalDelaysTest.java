@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class RenewalDelaysTest extends BatchFixture {
     private static final Response RENEWED = renewed("\"ttlMillis\":3600000");
-    private static final Response RENEWED_LATE = renewed("\"ttlMillis\":3000");
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static Response renewed(String fields) {

@@ -19,11 +19,6 @@ public record Observations(
         Map<String, String> failures,
         Map<String, Long> stalledMillis,
         List<Duplicate> duplicates) {
-    public Observations(
-            String observer, List<Member> members, Map<String, Report> reports, Map<String, String> failures) {
-        this(observer, members, reports, failures, Map.of(), List.of());
-    }
-
     /**
      * A process that a server rejects, because another process has the same server ID.
      *

@@ -3,8 +3,6 @@ package io.balsa.forward;
 import io.balsa.node.Node;
 import io.balsa.node.PeerLink;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +12,11 @@ public final class TestLink implements PeerLink {
     State state = State.OPEN;
     int requestFrames;
     int resultFrames;
-    /** Unbatched requests for the test to run. Each blocks until the leader has responded. */
-    final List<Runnable> pendingRequests = new ArrayList<>();
 
-    private final @Nullable Node leader;
     private final @Nullable ForwardedRequests requests;
     private Consumer<ByteBuffer> receiver = frame -> {};
 
     public TestLink(@Nullable Node leader, Executor thread) {
-        this.leader = leader;
         this.requests = leader == null
                 ? null
                 : new ForwardedRequests(leader, thread, frame -> {

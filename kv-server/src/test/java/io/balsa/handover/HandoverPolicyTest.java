@@ -21,7 +21,6 @@ final class HandoverPolicyTest {
     private static final long LAST_INDEX = 100;
 
     private static final class Other {
-        @Nullable
         Speed speed = FAST;
 
         int priority;

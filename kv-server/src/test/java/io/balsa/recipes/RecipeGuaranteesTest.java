@@ -195,11 +195,11 @@ final class RecipeGuaranteesTest {
         assertThat(first).succeedsWithin(LONG);
         assertThat(layout("barriers/layout/")).contains("open=2");
 
-        try (var unused = client.readWriteLock("layout").acquireRead(LONG)) {
-            assertThat(layout("rwlocks/layout/")).containsExactly("N=1");
-        }
-        try (var unused = client.readWriteLock("layout").acquireWrite(LONG)) {
-            assertThat(client.lock("rwlocks/layout").holder()).isPresent();
+        Permit reader = client.readWriteLock("layout").acquireRead(LONG);
+        assertThat(layout("rwlocks/layout/")).containsExactly("N=1");
+        reader.close();
+        try (Held writer = client.readWriteLock("layout").acquireWrite(LONG)) {
+            assertThat(writer.name()).isEqualTo("rwlocks/layout");
         }
         try (LeaderElection election = client.elect("layout", "a", held -> new CountDownLatch(1).await())) {
             RecipeServer.eventually(election::isLeader);

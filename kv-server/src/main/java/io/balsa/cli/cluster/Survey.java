@@ -5,7 +5,6 @@ import io.balsa.health.ClusterHealth.Verdict;
 import io.balsa.health.DirectResponses;
 import io.balsa.health.Finding;
 import io.balsa.json.JsonObject;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +21,6 @@ public final class Survey {
     private static final Pattern HOST_MISMATCH = Pattern.compile("certificate is not valid for (\\S+)");
 
     private final List<Server> servers;
-    private final Instant now;
     private final List<Finding> conflicts;
 
     /** The server with the most recent view of the cluster: the leader, if it responded. */
@@ -55,14 +53,13 @@ public final class Survey {
         }
     }
 
-    public Survey(List<Server> servers, Instant now) {
-        this(servers, Map.of(), now);
+    public Survey(List<Server> servers) {
+        this(servers, Map.of());
     }
 
     /** {@code uuidsByUrl} has the clusters that repeated connections to one URL have reached. */
-    Survey(List<Server> servers, Map<String, List<String>> uuidsByUrl, Instant now) {
+    Survey(List<Server> servers, Map<String, List<String>> uuidsByUrl) {
         this.servers = servers;
-        this.now = now;
         List<Finding> shared = IdentityCheck.sharedAddresses(uuidsByUrl);
         conflicts = shared.isEmpty() ? IdentityCheck.conflicts(responding()) : shared;
         source = servers.stream()

@@ -9,7 +9,6 @@ import io.balsa.platform.Daemons;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,7 @@ public final class Surveyor implements AutoCloseable {
      */
     public Survey survey() throws InterruptedException {
         Round round = new Round();
-        Survey survey = new Survey(round.run(), round.uuidsByUrl(), Instant.now());
+        Survey survey = new Survey(round.run(), round.uuidsByUrl());
         for (Server server : survey.servers()) {
             if (server.cluster().isDenied() && !survey.hasCluster()) {
                 throw new IllegalStateException("could not check the cluster at " + server.url() + ": "

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.json.JsonObject;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -72,7 +71,7 @@ class ClusterCheckTest {
         servers.forEach(
                 (url, status) -> all.add(new Survey.Server(url, true, status, status.isOk() ? cluster : status)));
         Response access = response(Map.of("enabled", Boolean.toString(isLimited)), 0);
-        new ClusterCheck(new Survey(all, Instant.ofEpochMilli(NOW)), server -> access, diagnosis).run();
+        new ClusterCheck(new Survey(all), server -> access, diagnosis).run();
         return diagnosis.findings().stream()
                 .map(finding -> finding.name() + ": " + finding.where())
                 .toList();
