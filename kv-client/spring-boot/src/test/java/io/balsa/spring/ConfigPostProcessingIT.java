@@ -250,6 +250,21 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void everyRefreshSeesTheImportIfTheApplicationRetainsOtherSources() throws Exception {
+        files.push("application.yml", "db.port: 1");
+        OwnPostProcessor.action =
+                environment -> add(environment, "own", Map.of("url", "db:" + environment.getProperty("db.port")));
+        List<String> properties =
+                List.of("election=" + files.prefix, "spring.cloud.refresh.additional-property-sources-to-retain=other");
+        try (Instance instance = files.start(properties, ConfigRefreshIT.Beans.class, new ConfigRefreshIT.Probe())) {
+            for (int port = 2; port <= 4; port++) {
+                push("db.port: " + port);
+                assertThat(instance.resolve("${url}")).isEqualTo("db:" + port);
+            }
+        }
+    }
+
+    @Test
     void settingsThatArriveTooLateAreExplained() {
         files.push("application.yml", "host: db1");
         String endpoints = "balsa.endpoints=" + Encryption.CIPHER.encrypt(cluster.url("n1"));

@@ -87,16 +87,20 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
     /** Makes each refresh copy the link into its temporary environment. */
     static void retainLink(ConfigurableApplicationContext context) {
         context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+            /** The refresher keeps this first list. A rebinding may clear it, and give the properties a copy. */
+            private @Nullable List<String> retained;
+
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 if (bean instanceof RefreshProperties properties) {
-                    // The refresher keeps the first list, and a rebinding may clear it, so it is changed in place.
-                    List<String> retained = Objects.requireNonNullElseGet(
-                            properties.getAdditionalPropertySourcesToRetain(), ArrayList::new);
+                    if (retained == null) {
+                        retained = Objects.requireNonNullElseGet(
+                                properties.getAdditionalPropertySourcesToRetain(), ArrayList::new);
+                        properties.setAdditionalPropertySourcesToRetain(retained);
+                    }
                     if (!retained.contains(Startup.LINK)) {
                         retained.add(Startup.LINK);
                     }
-                    properties.setAdditionalPropertySourcesToRetain(retained);
                 }
                 return bean;
             }
