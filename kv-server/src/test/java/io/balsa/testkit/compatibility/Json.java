@@ -59,6 +59,7 @@ public final class Json {
             "bytes",
             "roomBytes",
             "responseBytes",
+            "pipelinedRequests",
             "reads",
             "writes",
             // While leases exist, the leader appends an entry every second.
