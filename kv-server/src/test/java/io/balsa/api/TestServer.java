@@ -308,7 +308,6 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 : path.startsWith("/v1/cluster/elections/") ? "/v1/cluster/elections/{term}" : path;
     }
 
-    /** Closes the listeners first, because they need Raft's event loop to close the connections that moved there. */
     @Override
     public void close() {
         resultOf(vertx.close());
