@@ -61,6 +61,14 @@ public interface Node {
      */
     void change(MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply);
 
+    /**
+     * Runs {@code submissions}, and wakes the Raft thread only afterwards, so that their requests usually share one turn
+     * and one commit. They must not block.
+     */
+    default void submitTogether(Runnable submissions) {
+        submissions.run();
+    }
+
     /** Returns the server's status as of the last tick. */
     NodeStatus status();
 

@@ -45,7 +45,6 @@ import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
@@ -65,7 +64,6 @@ import org.openjdk.jmh.annotations.Warmup;
 public class HttpBenchmark {
     private static final int READ_BYTES = 1 << 16;
     private static final long WAIT_SECONDS = 20;
-
 
     private @Nullable Vertx vertx;
     private @Nullable Metrics metrics;

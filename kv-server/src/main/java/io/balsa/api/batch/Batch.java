@@ -53,6 +53,11 @@ final class Batch implements Runnable {
     }
 
     void start(Node node, Consistency consistency, long timeoutMillis, long since) {
+        node.submitTogether(() -> submit(node, consistency, timeoutMillis, since));
+        operationCompleted();
+    }
+
+    private void submit(Node node, Consistency consistency, long timeoutMillis, long since) {
         for (BatchOperation operation : operations) {
             if (operation.command != null) {
                 pending.incrementAndGet();
@@ -63,7 +68,6 @@ final class Batch implements Runnable {
                 node.read(query, consistency, timeoutMillis, new Get(operation));
             }
         }
-        operationCompleted();
     }
 
     private void start(Node node, BatchOperation operation, ByteBuffer command, long timeoutMillis, long since) {

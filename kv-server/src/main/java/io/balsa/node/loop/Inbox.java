@@ -32,6 +32,9 @@ final class Inbox {
     /** If all queued inputs are acknowledgements of the same log index, that index; otherwise {@link #NONE}. */
     private long acknowledgedIndex = NONE;
 
+    /** The threads in {@link #requestTogether}, each of which will wake the Raft thread when it is done. */
+    private int submitters;
+
     private boolean closed;
 
     /**
@@ -55,10 +58,28 @@ final class Inbox {
                 return Refusal.BUSY;
             }
             requests++;
-            needsWakeUp = add(input, NONE);
+            add(input, NONE);
+            needsWakeUp = submitters == 0 && claimWakeUp();
         }
         wakeIf(needsWakeUp);
         return null;
+    }
+
+    /** Runs {@code submissions}. Requests wake the Raft thread only at their end; other inputs still do at once. */
+    void requestTogether(Runnable submissions) {
+        synchronized (this) {
+            submitters++;
+        }
+        try {
+            submissions.run();
+        } finally {
+            boolean needsWakeUp;
+            synchronized (this) {
+                submitters--;
+                needsWakeUp = claimWakeUp();
+            }
+            wakeIf(needsWakeUp);
+        }
     }
 
     /** Queues peer messages. Returns false and drops them if the inbox is full or closed, which Raft tolerates. */
@@ -82,7 +103,8 @@ final class Inbox {
                 return false;
             }
             messages++;
-            needsWakeUp = add(input, acknowledged);
+            add(input, acknowledged);
+            needsWakeUp = claimWakeUp();
         }
         wakeIf(needsWakeUp);
         return true;
@@ -92,15 +114,18 @@ final class Inbox {
     void report(Input input) {
         boolean needsWakeUp;
         synchronized (this) {
-            needsWakeUp = !closed && add(input, NONE);
+            if (closed) {
+                return;
+            }
+            add(input, NONE);
+            needsWakeUp = claimWakeUp();
         }
         wakeIf(needsWakeUp);
     }
 
-    private boolean add(Input input, long acknowledged) {
+    private void add(Input input, long acknowledged) {
         acknowledgedIndex = inputs.isEmpty() || acknowledged == acknowledgedIndex ? acknowledged : NONE;
         inputs.add(input);
-        return claimWakeUp();
     }
 
     private boolean claimWakeUp() {

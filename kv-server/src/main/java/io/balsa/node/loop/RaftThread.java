@@ -308,6 +308,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
                 (ticks, then) -> loop.change(change, expectedRevision, ticks, then)));
     }
 
+    @Override
+    public void submitTogether(Runnable submissions) {
+        inbox.requestTogether(submissions);
+    }
+
     private void submit(QueuedRequest<?> request) {
         Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.request(unused -> request.run(turnNanos));
         if (refusal == null) {
