@@ -289,6 +289,11 @@ public final class Exchange {
         dispatcher.replies.offer(this);
     }
 
+    /** Announces a {@link #resume}, so that an idle event loop wakes up while the caller finishes. Callable from any thread. */
+    public void expectResume() {
+        dispatcher.context.runOnContext(nothing -> {});
+    }
+
     /** Like {@link #resume(Runnable)}, for a result that keeps {@code resultBytes} on the heap until {@code next} has run. */
     public void resume(Runnable next, long resultBytes) {
         resume(memory().queued(next, resultBytes));

@@ -61,8 +61,11 @@ public interface Node {
      */
     void change(MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply);
 
+    /** Announces requests, so that an idle Raft thread wakes up while the caller still parses them. Only a hint. */
+    default void expectRequests() {}
+
     /**
-     * Runs {@code submissions}, and wakes the Raft thread only afterwards, so that their requests usually share one turn
+     * Runs {@code submissions}, and starts a turn only afterwards, so that their requests usually share one turn
      * and one commit. They must not block.
      */
     default void submitTogether(Runnable submissions) {

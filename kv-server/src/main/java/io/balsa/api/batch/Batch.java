@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * there after the last result.
  */
 final class Batch implements Runnable {
-    private final Exchange exchange;
+    /** About as many operations complete in the time that an idle event loop takes to wake up. */
+private static final int WAKE_AHEAD_OPERATIONS = 16;
+
+private final Exchange exchange;
     private final Consumer<Batch> onComplete;
     private final List<BatchOperation> operations;
     /** The number of operations without a result, plus one until all have been started. */
@@ -123,8 +126,11 @@ final class Batch implements Runnable {
     }
 
     private void operationCompleted() {
-        if (pending.decrementAndGet() == 0) {
+        int left = pending.decrementAndGet();
+        if (left == 0) {
             exchange.resume(this, responseBytes);
+        } else if (left == Math.min(operations.size(), WAKE_AHEAD_OPERATIONS) - 1) {
+            exchange.expectResume();
         }
     }
 

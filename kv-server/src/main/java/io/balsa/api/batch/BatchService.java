@@ -74,7 +74,8 @@ public final class BatchService implements Service {
             throw new Refused(Problem.badRequest(
                     "a batch does not accept the Idempotency-Key header; set idempotencyKey on each operation"));
         }
-        exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
+        responses.node.expectRequests();
+exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }
 
     private void start(Exchange exchange, ByteBuffer body) {

@@ -134,6 +134,11 @@ final class Inbox {
         return claimed;
     }
 
+    /** Returns whether the Raft thread waits for input, and has not been woken. */
+    synchronized boolean isIdle() {
+        return !awake && !closed;
+    }
+
     /** Returns whether any queued input needs an iteration of the Raft loop. */
     synchronized boolean needsTurn() {
         return !inputs.isEmpty() && (acknowledgedIndex == NONE || acknowledgedIndex != settledIndex);

@@ -309,6 +309,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     @Override
+    public void expectRequests() {
+        if (inbox.isIdle()) { // Otherwise the tasks would pile up behind a blocked thread.
+            thread.execute(() -> {});
+        }
+    }
+
+    @Override
     public void submitTogether(Runnable submissions) {
         inbox.requestTogether(submissions);
     }
