@@ -194,7 +194,6 @@ class TidyTest {
                                 "io.balsa.metrics..",
                                 "io.balsa.audit..",
                                 "io.balsa.json..",
-                                "io.balsa.platform..",
                                 "io.balsa.text..",
                                 "io.balsa.tls..",
                                 "io.balsa.logging..")))
@@ -227,10 +226,12 @@ class TidyTest {
     }
 
     @Test
-    void onlyTwoClassesUseVertxInternals() {
+    void onlyOneHttpClassUsesVertxInternals() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(VertxInternals|VertxHttp)")
+                .resideInAPackage("io.balsa.http..")
+                .and()
+                .haveNameNotMatching(".*\\.VertxInternals(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..impl..", "io.vertx..internal..")
@@ -251,9 +252,13 @@ class TidyTest {
         noClasses()
                 .that()
                 .resideInAPackage("io.balsa.etcd..")
+                .and()
+                .haveNameNotMatching(".*\\.VertxHttp")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
+                        "io.vertx..impl..",
+                        "io.vertx..internal..",
                         "io.balsa.api..",
                         "io.balsa.http..",
                         "io.balsa.storage..",
@@ -284,8 +289,6 @@ class TidyTest {
                         "io.balsa.etcd..",
                         "io.balsa.transport..",
                         "io.balsa.tls..")
-                .and()
-                .doNotHaveSimpleName("VertxInternals")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..", "io.netty..")

@@ -43,10 +43,6 @@ public final class Budgets {
         return limits;
     }
 
-    public int reserveSize() {
-        return reserve.size;
-    }
-
     public ResponseMemory memory() {
         return memory;
     }
@@ -121,6 +117,11 @@ public final class Budgets {
 
     void release(ClientLimiter client) {
         clients.release(client);
+    }
+
+    /** Returns whether one more request without a body would be admitted. */
+    public boolean admitsRequests() {
+        return admission.hasCapacity();
     }
 
     /** Returns whether over half of the request memory is in use, so that stalled uploads should time out sooner. */

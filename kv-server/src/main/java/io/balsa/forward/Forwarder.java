@@ -42,8 +42,6 @@ final class Forwarder {
     // Guarded by this.
     private List<Call<?>> submitted = new ArrayList<>();
     private final Set<Delayed> delayed = new HashSet<>();
-    private int submitters;
-    private boolean isRoutingScheduled;
 
     // Owned by the Raft thread.
     private final Map<PeerLink, Session> sessions = new HashMap<>();
@@ -80,8 +78,8 @@ final class Forwarder {
                     submitted.removeIf(Call::isCompleted); // They have timed out, and no budget covers their memory.
                 }
                 submitted.add(call);
-                if (submitters == 0) {
-                    scheduleRouting();
+                if (submitted.size() == 1) {
+                    thread.execute(this::route);
                 }
                 return;
             }
@@ -89,30 +87,7 @@ final class Forwarder {
         call.reject(Refusal.STOPPING, node.status());
     }
 
-    /** Runs {@code submissions}, and routes their calls only afterwards, so that they share a frame. */
-    void submitTogether(Runnable submissions) {
-        synchronized (this) {
-            submitters++;
-        }
-        try {
-            submissions.run();
-        } finally {
-            synchronized (this) {
-                submitters--;
-                scheduleRouting();
-            }
-        }
-    }
-
-    private synchronized void scheduleRouting() {
-        if (!isRoutingScheduled && !closed && !submitted.isEmpty()) {
-            isRoutingScheduled = true;
-            thread.execute(this::route);
-        }
-    }
-
     private synchronized List<Call<?>> takeSubmitted() {
-        isRoutingScheduled = false;
         List<Call<?>> calls = submitted;
         submitted = new ArrayList<>();
         return calls;
@@ -215,7 +190,6 @@ final class Forwarder {
     }
 
     synchronized void close() {
-        scheduleRouting();
         closed = true;
         List<Delayed> due = List.copyOf(delayed);
         thread.execute(() -> {

@@ -1,7 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.admission.AdmittedRequest;
-import io.vertx.core.buffer.Buffer;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -38,13 +38,13 @@ final class BodyReader {
         }
         exchange.body = new BodyReader(exchange, bytesMax, what, sink);
         if (head.expectsContinue()) {
-            exchange.request().response().writeContinue();
+            exchange.connection.sendContinue();
         }
     }
 
     /** Appends the next chunk, or rejects the request if that exceeds a limit. */
-    void append(Buffer chunk) {
-        int size = chunk.length();
+    void append(ByteBuf chunk) {
+        int size = chunk.readableBytes();
         if (exchange.response().isCommitted()) {
             return;
         }
@@ -61,7 +61,7 @@ final class BodyReader {
             }
         }
         reserve(size);
-        chunk.getBytes(body, length);
+        chunk.getBytes(chunk.readerIndex(), body, length, size);
         length += size;
     }
 

@@ -7,14 +7,14 @@ import io.balsa.admission.OverloadException;
 import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.tls.PeerCertificate;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +24,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the event loop of its connection; only {@link #resume} and {@link #then} may be called by others.
  */
 public final class Exchange {
-    /** The start of an absolute URL, as clients send it to a proxy, which may have terminated TLS (RFC 9112, 3.2). */
-    private static final Pattern SITE = Pattern.compile("(?i)^https?://[^/?]+/?");
-
     final Connection connection;
     final Dispatcher dispatcher;
     private final AdmittedRequest admitted;
-    private final HttpServerRequest request;
-    private final Response response;
-    private final long startNanos = System.nanoTime();
+    private final HttpRequest request;
+    private final Response response = new Response(this);
+    private final long startNanos;
 
-    private final String target;
     private final int pathEnd;
 
     private @Nullable Resource resource;
@@ -62,49 +58,55 @@ public final class Exchange {
     private @Nullable Object subject;
     private @Nullable String user;
     boolean delegated;
+    private boolean arrived;
 
-    Exchange(Dispatcher dispatcher, Connection connection, HttpServerRequest request) {
+    Exchange(
+            Dispatcher dispatcher,
+            Connection connection,
+            HttpRequest request,
+            @Nullable Resource resource,
+            long startNanos) {
         this.dispatcher = dispatcher;
         this.connection = connection;
         this.admitted = connection.budget.newRequest();
         this.request = request;
-        this.response = new Response(this, request);
-        String uri = request.uri();
-        this.target = uri.startsWith("/") ? uri : SITE.matcher(uri).replaceFirst("/");
-        int queryStart = target.indexOf('?');
-        this.pathEnd = queryStart < 0 ? target.length() : queryStart;
+        this.resource = resource;
+        this.startNanos = startNanos;
+        int queryStart = request.uri().indexOf('?');
+        this.pathEnd = queryStart < 0 ? request.uri().length() : queryStart;
     }
 
-    /** Validates the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
+    /** Parses the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
     Route route(Routes routes) {
-        RequestHead read = new RequestHead(request);
+        String target = request.uri();
+        RequestHead read = RequestHead.of(request);
         head = read;
-        if (!target.startsWith("/")) {
+        if (target.isEmpty() || target.charAt(0) != '/') {
             throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
         }
-        resource = routes.find(target.substring(0, pathEnd));
         if (resource == null) {
             throw new Refused(Problem.of(
                     Problem.NOT_FOUND, "unknown path; see /openapi.yaml for the API, or open /ui/ in a browser"));
         }
-        Parameters given = Parameters.of(request.query());
+        Parameters given = Parameters.of(target, pathEnd == target.length() ? -1 : pathEnd, routes);
         parameters = given;
-        HttpMethod method = MethodOverride.methodOf(request.method(), given);
+        boolean isPost = MethodOverride.isUsed(request.method(), given)
+                || request.method().equals(HttpMethod.POST);
         Resource selected = resource.select(given);
         resource = selected;
-        Route found = selected.route(method);
+        Route found = selected.route(request.method());
         if (found == null) {
             selected.requireVariable();
             String allowed = selected.allowed();
             response.header(Headers.ALLOW, allowed);
             throw new Refused(Problem.of(
-                    Problem.METHOD_NOT_ALLOWED, selected.template + " supports " + allowed + ", not " + method));
+                    Problem.METHOD_NOT_ALLOWED,
+                    selected.template + " supports " + allowed + ", not " + request.method()));
         }
         route = found;
         found.check(given, read);
-        boolean isPost = request.method().equals(HttpMethod.POST) || given.has(MethodOverride.PARAMETER);
-        if (isPost && CrossSiteGuard.rejectsPost(read.origin(), read.contentType(), read.fetchSite(), read.host())) {
-            String origin = read.origin();
+        String origin = read.origin();
+        if (isPost && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
             throw new Refused(Problem.crossSite(origin == null ? "a web page" : origin));
         }
         return found;
@@ -133,17 +135,36 @@ public final class Exchange {
         return connection.peerCertificate();
     }
 
+    /** Accepts a chunk of the request body. The caller releases it. */
+    void acceptBodyChunk(ByteBuf piece) {
+        if (body != null) {
+            body.append(piece);
+        }
+    }
+
+    /** Called when the last byte of the request has arrived. */
+    void arrived() {
+        arrived = true;
+        if (body != null) {
+            body.end();
+        }
+    }
+
     boolean hasRoute() {
         return route != null;
     }
 
-    HttpServerRequest request() {
+    boolean hasArrived() {
+        return arrived;
+    }
+
+    HttpRequest request() {
         return request;
     }
 
     /** Returns the raw path and query. */
     public String target() {
-        return target;
+        return request.uri();
     }
 
     public Response response() {
@@ -175,7 +196,10 @@ public final class Exchange {
         Resource selected = Objects.requireNonNull(resource);
         Parameter inQuery = selected.parameter();
         byte[] named = inQuery == null ? null : parameters().bytes(inQuery);
-        return named == null ? PercentDecoder.decode(rawVariable(), selected.variable) : named;
+        return named == null
+                ? PercentDecoder.decode(
+                        target(), selected.prefix.length(), pathEnd - selected.suffix.length(), selected.variable)
+                : named;
     }
 
     /** Returns the path variable without decoding it. */
@@ -202,7 +226,7 @@ public final class Exchange {
 
     void admit(int bodyBytes) {
         charge(AdmittedRequest::enter, bodyBytes);
-        int targetBytes = target.length();
+        int targetBytes = request.uri().length();
         if (targetBytes > Limits.UNCOUNTED_TARGET_BYTES) {
             charge(AdmittedRequest::addHeapBytes, 2 * targetBytes); // The target, and the keys decoded from it.
         }
@@ -250,6 +274,11 @@ public final class Exchange {
         }
     }
 
+    /** Prevents later pipelined requests on this connection from starting until this one completes. */
+    public void pausePipeline() {
+        connection.holdBackOthers();
+    }
+
     /**
      * Marks the request as a long wait, which no longer counts as in flight. Runs {@code cancelWait} when the client
      * disconnects or the server stops, or immediately if that has already happened.
@@ -257,17 +286,12 @@ public final class Exchange {
     public void beginLongWait(Runnable cancelWait) {
         delegate();
         admitted.leave();
+        // Hold back later pipelined requests: their responses would have to stay in memory until this wait ends.
+        pausePipeline();
         this.cancelWait = cancelWait;
-        connection.closeIfDeserted();
         if (connection.isClosed() || connection.isShuttingDown()) {
             endWait();
         }
-    }
-
-    /** Returns whether the response depends on events that may take long, or never happen. */
-    boolean waitsForEvents() {
-        ResponseStream stream = response.stream();
-        return cancelWait != null || (stream != null && !stream.isDownload());
     }
 
     /** Cancels the wait registered with {@link #beginLongWait}, if any. */
@@ -287,11 +311,6 @@ public final class Exchange {
     public void resume(Runnable next) {
         continuation = next;
         dispatcher.replies.offer(this);
-    }
-
-    /** Announces a {@link #resume}, so that an idle event loop wakes up while the caller finishes. Callable from any thread. */
-    public void expectResume() {
-        dispatcher.context.runOnContext(nothing -> {});
     }
 
     /** Like {@link #resume(Runnable)}, for a result that keeps {@code resultBytes} on the heap until {@code next} has run. */
@@ -344,7 +363,7 @@ public final class Exchange {
     /** Completes the request: releases its budget, records its latency and writes its audit entry. */
     void complete(int status) {
         if (delegated) {
-            connection.timeouts.onWaitEnded();
+            connection.timeouts.onWaitEnded(dispatcher.nowMillis());
         }
         admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);

@@ -1,7 +1,6 @@
 package io.balsa.http;
 
 import io.balsa.admission.Budgets;
-import io.balsa.admission.ListeningSocket;
 import io.balsa.admission.PortLimits;
 import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
@@ -10,45 +9,50 @@ import io.balsa.logging.QuietLog;
 import io.balsa.logging.SocketFailure;
 import io.balsa.metrics.Metrics;
 import io.balsa.tls.TlsPort;
+import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.shareddata.LocalMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves a {@link Service} with Vert.x's HTTP server, on several event loops that share one port. Thread-safe. */
+/** Serves a {@link Service} over HTTP, on several event loops that share one port. Thread-safe. */
 public final class HttpServer {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-
     private static final long SWEEP_MILLIS_MAX = 1_000;
     private static final long STOP_SECONDS = 10;
 
     final HttpConfig config;
     final Metrics metrics;
-    final ListeningSocket listening;
 
     /** A rate-limited log for errors that clients may repeat. */
-    final QuietLog log = new QuietLog(LOG);
+    final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
 
     private final Budgets budgets;
     private final Service service;
+    private final RaftSlots raftSlots = new RaftSlots();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private volatile int port;
     private volatile @Nullable TlsPort tls;
     private volatile @Nullable AuditLog audit;
     private volatile ProtectedMode protectedMode = ProtectedMode.OFF;
+    private volatile @Nullable Dispatcher raftDispatcher;
+    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
+    private volatile @Nullable Channel acceptor;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
         this(config, new Budgets(config.limits(), metrics), metrics, service);
@@ -61,7 +65,6 @@ public final class HttpServer {
         this.service = service;
         this.port = config.port();
         this.budgets = budgets;
-        this.listening = new ListeningSocket(budgets.reserveSize());
     }
 
     public ResponseMemory memory() {
@@ -93,6 +96,17 @@ public final class HttpServer {
         service.register(routes);
         routes.complete();
         return routes;
+    }
+
+    /** Makes connections move to Raft's event loop when they send a write request. Call before {@link #start}. */
+    public void serveWritesOn(Context raft) {
+        Dispatcher dispatcher = new Dispatcher(this, raft, null);
+        raft.runOnContext(nothing -> scheduleSweep(raft.owner(), dispatcher));
+        raftDispatcher = dispatcher;
+    }
+
+    public RaftSlots raftSlots() {
+        return raftSlots;
     }
 
     /** Enables HTTPS. Call before {@link #start}. The caller closes {@code tls} after {@link #stop}. */
@@ -165,17 +179,45 @@ public final class HttpServer {
 
     /** Rejects new requests, and completes when those in flight have finished, or after 10 s. */
     public Future<Void> stop() {
-        return listening.close().compose(closed -> drain());
+        return stopAccepting().compose(closed -> drain());
     }
 
     /** Closes all connections without responding to the requests in flight. Does not block; {@link #stop} must follow. */
     public void abort() {
-        var unused = listening.close();
+        var unused = stopAccepting();
         listeners.forEach(listener -> listener.dispatcher().abort());
+        Dispatcher raftLoop = raftDispatcher;
+        if (raftLoop != null) {
+            raftLoop.abort();
+        }
+    }
+
+    void setAcceptor(Channel listening) {
+        acceptor = listening;
+    }
+
+    /**
+     * Closes the listening socket. Vert.x would close it only after removing its event loops, and log a stack trace for
+     * each client that connects in between.
+     */
+    private Future<Void> stopAccepting() {
+        Channel listening = acceptor;
+        if (listening == null || !listening.isOpen()) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> closed = Promise.promise();
+        var unused = listening.close().addListener(done -> closed.complete());
+        return closed.future();
     }
 
     private Future<Void> drain() {
-        return Future.join(listeners.stream().map(Listener::shutDown).toList()).mapEmpty();
+        List<Future<Void>> stopped =
+                new ArrayList<>(listeners.stream().map(Listener::shutDown).toList());
+        Dispatcher raftLoop = raftDispatcher;
+        if (raftLoop != null) {
+            stopped.add(raftLoop.shutDown(STOP_SECONDS));
+        }
+        return Future.join(stopped).mapEmpty();
     }
 
     /**
@@ -199,22 +241,20 @@ public final class HttpServer {
         vertx.setPeriodic(period, timer -> dispatcher.sweep());
     }
 
-    private static HttpServerOptions options() {
-        return new HttpServerOptions()
-                .setAcceptBacklog(1024)
-                .setHttp2ClearTextEnabled(false)
-                .setPerFrameWebSocketCompressionSupported(false)
-                .setPerMessageWebSocketCompressionSupported(false)
-                .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
-                .setMaxHeaderSize(Limits.HEADER_BYTES_MAX)
-                .setMaxChunkSize(64 << 10)
-                .setStrictThreadMode(true); // Otherwise Vert.x queues responses where no budget counts them.
+    private static NetServerOptions options() {
+        return new NetServerOptions().setTcpNoDelay(true).setAcceptBacklog(1024).setReuseAddress(true);
     }
 
     /** One event loop's share of the connections. */
-    private record Listener(io.vertx.core.http.HttpServer server, Dispatcher dispatcher) {
+    private record Listener(Context context, NetServer server, Dispatcher dispatcher) {
         Future<Void> shutDown() {
-            return dispatcher.shutDown(STOP_SECONDS).compose(drained -> server.close());
+            Promise<Void> closed = Promise.promise();
+            // Stop on the event loop, so that connections that were just accepted are registered first.
+            context.runOnContext(nothing -> {
+                dispatcher.stop();
+                server.shutdown(STOP_SECONDS, TimeUnit.SECONDS).onComplete(closed);
+            });
+            return closed.future();
         }
     }
 
@@ -228,19 +268,13 @@ public final class HttpServer {
 
         @Override
         public Future<?> start() {
-            Dispatcher dispatcher = new Dispatcher(HttpServer.this, context);
+            Dispatcher dispatcher = new Dispatcher(HttpServer.this, context, raftDispatcher);
+            NetServer server = vertx.createNetServer(options()).connectHandler(dispatcher::connected);
             scheduleSweep(vertx, dispatcher);
-            return vertx.createHttpServer(options())
-                    .connectionHandler(dispatcher::connected)
-                    .requestHandler(dispatcher::received)
-                    .invalidRequestHandler(dispatcher::received)
-                    // Logging an OutOfMemoryError, at any level, makes the server exit.
-                    .exceptionHandler(cause -> LOG.debug("connection failed", cause))
-                    .listen(address)
-                    .map(server -> {
-                        recordPort(server.actualPort());
-                        return listeners.add(new Listener(server, dispatcher));
-                    });
+            return server.listen(address).map(listening -> {
+                recordPort(listening.actualPort());
+                return listeners.add(new Listener(context, server, dispatcher));
+            });
         }
     }
 }

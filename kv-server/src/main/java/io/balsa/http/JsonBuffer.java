@@ -5,6 +5,9 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.balsa.client.internal.support.Utf8;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,14 +75,21 @@ public final class JsonBuffer {
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
     }
 
-    /**
-     * Returns the document, with a trailing newline for terminals. It is a copy, except that a large document keeps its
-     * array, which {@link #clear} does not reuse.
-     */
-    ByteBuffer toBody() {
+    /** Returns a copy of the document, with a trailing newline for terminals. */
+    Buffer toBuffer() {
         write(json::flush);
         bytes.write('\n');
-        return ByteBuffer.wrap(bytes.size() <= KEPT_BYTES_MAX ? bytes.toByteArray() : bytes.array(), 0, bytes.size());
+        return Buffer.buffer(bytes.size()).appendBytes(bytes.array(), 0, bytes.size());
+    }
+
+    /** Like {@link #toBuffer}, but shares the array of a large document, which {@link #clear} does not reuse. */
+    ByteBuf toBody() {
+        write(json::flush);
+        if (bytes.size() <= KEPT_BYTES_MAX) {
+            return VertxInternals.bytesOf(toBuffer());
+        }
+        bytes.write('\n');
+        return Unpooled.wrappedBuffer(bytes.array(), 0, bytes.size());
     }
 
     public void beginObject() {

@@ -1,4 +1,4 @@
 package io.balsa.http;
 
-/** The name of a query parameter. */
+/** The name of a query parameter that at least one route supports. */
 public record Parameter(String name) {}

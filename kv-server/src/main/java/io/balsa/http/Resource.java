@@ -1,6 +1,6 @@
 package io.balsa.http;
 
-import io.vertx.core.http.HttpMethod;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -63,9 +63,12 @@ final class Resource {
         return parameter;
     }
 
-    /** Returns whether the path matches. The prefix and the suffix may share a slash, which leaves the variable empty. */
-    boolean matches(String path) {
-        return path.startsWith(prefix) && path.endsWith(suffix);
+    /**
+     * Returns whether the path, which ends at {@code end} of {@code uri}, matches the template. The prefix and the
+     * suffix may share a slash, in which case the variable is empty.
+     */
+    boolean matches(String uri, int end) {
+        return uri.startsWith(prefix) && uri.startsWith(suffix, end - suffix.length());
     }
 
     /**
@@ -101,6 +104,16 @@ final class Resource {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the route that the request will probably take, before its query string is parsed. Use it only for
+     * decisions that do not depend on the query string.
+     */
+    @Nullable
+    Route likelyRoute(HttpMethod method) {
+        Route route = route(method);
+        return route == null && named != null ? named.route(method) : route;
     }
 
     /** Returns the value of the {@code Allow} header. */

@@ -3,7 +3,8 @@ package io.balsa.http;
 import io.balsa.admission.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.vertx.core.http.HttpServerResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.ByteBuffer;
 
 /**
@@ -30,11 +31,6 @@ public final class ResponseStream {
          * creates such streams must limit how many are open.
          */
         default boolean isResumable() {
-            return false;
-        }
-
-        /** Returns whether the stream ends without waiting for events, so that it outlasts the client's input. */
-        default boolean isDownload() {
             return false;
         }
 
@@ -76,7 +72,7 @@ public final class ResponseStream {
             if (held == null) {
                 abort();
             } else {
-                connection.write(held, exchange.request().response()::write);
+                connection.write(new DefaultHttpContent(held));
             }
         }
     }
@@ -92,32 +88,14 @@ public final class ResponseStream {
             throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
         if (!ended) {
+            connection.write(LastHttpContent.EMPTY_LAST_CONTENT);
             close(status);
-            connection.end(exchange, Unpooled.EMPTY_BUFFER);
+            connection.ended(exchange);
         }
     }
 
-    /** Sends the head of the response, and starts the source in a later task. */
-    void open() {
-        if (connection.isClosed()) {
-            abandon();
-            return;
-        }
-        connection.beginStream();
-        HttpServerResponse response = exchange.request().response().drainHandler(drained -> {
-            connection.timeouts.resetStallTimer();
-            proceed();
-        });
-        connection.write(Unpooled.EMPTY_BUFFER, response::write); // writeHead would use chunks for HTTP/1.0 too.
-        exchange.dispatcher.context.runOnContext(nothing -> begin());
-        connection.closeIfDeserted();
-    }
-
-    boolean isDownload() {
-        return source.isDownload();
-    }
-
-    private void begin() {
+    /** Starts the source, after the response head has been written. */
+    void begin() {
         started = true;
         proceed();
         if (connection.isShuttingDown()) {
@@ -125,7 +103,7 @@ public final class ResponseStream {
         }
     }
 
-    private void proceed() {
+    void proceed() {
         if (isWritable()) {
             exchange.run(() -> source.proceed(this));
         }

@@ -1,7 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.metrics.HttpTimer;
-import io.vertx.core.http.HttpMethod;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,12 +11,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One method on one path, with its handler and accepted input. A {@link Service} creates it through
+ * One method on one path, with its handler, accepted input and pipelining rule. A {@link Service} creates it through
  * {@link Routes} and configures it during registration; it never changes afterwards.
  */
 public final class Route {
     /** Asks a follower to forward the request to the leader instead of redirecting it. */
     public static final Parameter FORWARD = new Parameter("forward");
+
+    /** Pipelined requests of the same kind run concurrently, except that {@code OTHER} requests run alone. */
+    enum Kind {
+        READ,
+        ORDERED_WRITE,
+        OTHER
+    }
 
     /** What a caller needs in order to use a route. The service defines the values, and its {@link Routes.Guard} enforces them. */
     public interface Permission {}
@@ -32,6 +39,8 @@ public final class Route {
 
     private List<Parameter> parameters = List.of();
     private List<Parameter> repeatable = List.of();
+    private Kind kind;
+    private boolean movesConnection;
     private boolean takesBody;
     private boolean takesFence;
     private boolean takesConditions;
@@ -45,6 +54,7 @@ public final class Route {
         this.resource = resource;
         this.handler = handler;
         this.timer = timer;
+        this.kind = method.equals(HttpMethod.GET) ? Kind.READ : Kind.OTHER;
     }
 
     /** Declares the required permission. This is mandatory if the routes have a guard. */
@@ -89,6 +99,21 @@ public final class Route {
         return this;
     }
 
+    /**
+     * Marks the route as a write. Connections that use it move to the Raft event loop; see
+     * {@link HttpServer#serveWritesOn}.
+     */
+    public Route writes() {
+        movesConnection = true;
+        return this;
+    }
+
+    /** Like {@link #writes}, but pipelined requests run concurrently. The handler must preserve their order. */
+    public Route writesInOrder() {
+        kind = Kind.ORDERED_WRITE;
+        return writes();
+    }
+
     /** Records requests to this route in the audit log. */
     public Route audited() {
         audited = true;
@@ -121,6 +146,14 @@ public final class Route {
         return parameters(FORWARD);
     }
 
+    Kind kind() {
+        return kind;
+    }
+
+    boolean movesConnection() {
+        return movesConnection;
+    }
+
     boolean isProbe() {
         return probe;
     }
@@ -135,14 +168,14 @@ public final class Route {
 
     /** Throws {@link Refused} if the request has a parameter, body or header that this route does not accept. */
     void check(Parameters given, RequestHead head) {
-        String unsupported = given.firstUnsupported(parameters, resource.parameter());
+        String unsupported = given.isEmpty() ? null : given.firstUnsupported(parameters, resource.parameter());
         if (unsupported != null) {
             throw new Refused(Problem.badRequest("unknown parameter '" + unsupported + "' for " + this
                     + "; supported parameters: " + knownParameters()));
         }
-        String repeated = given.firstDuplicate(repeatable);
+        Parameter repeated = given.firstDuplicate(repeatable);
         if (repeated != null) {
-            throw new Refused(Problem.badRequest("duplicate parameter '" + repeated + "'"));
+            throw new Refused(Problem.badRequest("duplicate parameter '" + repeated.name() + "'"));
         }
         if (!takesBody && head.hasBody()) {
             throw new Refused(Problem.badRequest(this + " does not accept a body"));
@@ -150,7 +183,7 @@ public final class Route {
         if (!takesFence && head.ifFence() != null) {
             throw new Refused(Problem.badRequest(this + " does not accept If-Fence, which applies only to key writes"));
         }
-        MethodOverride.checkHeaders(method, head);
+        MethodOverride.checkHeader(method, head.methodOverride());
         if (!method.equals(HttpMethod.GET)) {
             checkWriteHeaders(head);
         }
@@ -166,6 +199,10 @@ public final class Route {
             throw new Refused(Problem.badRequest(this + " does not accept If-Match or If-None-Match. They apply to a"
                     + " PUT or DELETE of a single key; a transaction or batch has its conditions in the body"));
         }
+    }
+
+    List<Parameter> parameters() {
+        return parameters;
     }
 
     private String knownParameters() {

@@ -1,7 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.metrics.Metrics;
-import io.vertx.core.http.HttpMethod;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,6 +47,7 @@ public final class Routes {
     private final Loop loop;
     private final Map<String, Resource> constant = new HashMap<>();
     private final List<Resource> variable = new ArrayList<>();
+    private final List<Parameter> parameters = new ArrayList<>(List.of(MethodOverride.PARAMETER));
     private final List<CommonHeader> commonHeaders = new ArrayList<>();
     private final List<Route> registered = new ArrayList<>();
     private @Nullable Guard guard;
@@ -198,23 +199,51 @@ public final class Routes {
         return route.permission;
     }
 
-    /** Adds the permission checks. Called once, after all routes are registered. */
+    /**
+     * Collects the routes' query parameters and adds the permission checks. Called once, after all routes are
+     * registered.
+     */
     void complete() {
         for (Route route : registered) {
+            addParameter(route.resource.parameter());
+            route.parameters().forEach(this::addParameter);
             if (guard != null) {
                 route.handler = guard.protect(permissionOf(route), route.handler);
             }
         }
     }
 
-    /** Returns the resource for a raw path, or null if there is none. */
+    private void addParameter(@Nullable Parameter parameter) {
+        if (parameter != null && !parameters.contains(parameter)) {
+            parameters.add(parameter);
+        }
+    }
+
+    /**
+     * Returns the query parameter whose name is in {@code raw} between {@code from} and {@code to}, or null if no route
+     * supports it.
+     */
     @Nullable
-    Resource find(String path) {
-        for (Resource resource : variable) {
-            if (resource.matches(path)) {
+    Parameter parameter(String raw, int from, int to) {
+        for (Parameter parameter : parameters) {
+            if (parameter.name().length() == to - from && raw.startsWith(parameter.name(), from)) {
+                return parameter;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the resource for the path of {@code uri}, ignoring the query, or null if there is none. */
+    @Nullable
+    Resource find(String uri) {
+        int queryStart = uri.indexOf('?');
+        int end = queryStart < 0 ? uri.length() : queryStart;
+        for (int i = 0; i < variable.size(); i++) {
+            Resource resource = variable.get(i);
+            if (resource.matches(uri, end)) {
                 return resource;
             }
         }
-        return constant.get(path);
+        return constant.get(queryStart < 0 ? uri : uri.substring(0, queryStart));
     }
 }

@@ -1,16 +1,17 @@
 /**
- * Routing, validation and budgets on Vert.x's HTTP/1.1 server, independent of the API. An {@link io.balsa.http.HttpServer} serves a
+ * An HTTP/1.1 server that is independent of the API. An {@link io.balsa.http.HttpServer} serves a
  * {@link io.balsa.http.Service}, which registers {@link io.balsa.http.Routes}.
  *
  * <p>Each request is an {@link io.balsa.http.Exchange} with a {@link io.balsa.http.Response}, handled on the event loop
  * of its connection:
  *
  * <pre>
- * Vert.x ─▶ Connection ─▶ Dispatcher ─▶ Exchange.route ─▶ the route's handler ─▶ others, on any thread
- *           (budgets)     (reserve,     (headers, path,                                │
- *                          shutdown)     query: or 400,                                │ Exchange.resume
- *                                        404, 405)                                     ▼
- * Vert.x ◀─ Connection ◀─ Response.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
+ * bytes ─▶ StrictDecoder ─▶ Connection ─▶ Exchange.route ─▶ the route's handler ─▶ others, on any thread
+ *          (folds, lengths)  (what may     (header, path,                                │
+ *                             go on side    query: or 400,                               │ Exchange.resume
+ *                             by side)      404, 405)                                    ▼
+ * bytes ◀─ Connection ◀─ Response.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
+ *          (in order)
  * </pre>
  *
  * <ul>
@@ -20,8 +21,7 @@
  *   <li>Every buffer, connection and wait is bounded by {@link io.balsa.http.HttpConfig} or
  *       {@link io.balsa.http.Limits}.
  *   <li>Paths and queries are decoded from the raw bytes, because path normalization would merge different keys.
- *   <li>{@code RequestFilter}, {@code PacedWrites} and {@code DeferredFlush} are Netty handlers, for what Vert.x's API
- *       does not offer.
+ *   <li>Only {@code VertxInternals} uses internal Vert.x classes.
  *   <li>{@code ReplyQueue} passes all replies of one Raft turn to an event loop with a single wake-up.
  * </ul>
  */

@@ -42,16 +42,6 @@ public class DelegatingNode implements Node {
     }
 
     @Override
-    public void expectRequests() {
-        node.expectRequests();
-    }
-
-    @Override
-    public void submitTogether(Runnable submissions) {
-        node.submitTogether(submissions);
-    }
-
-    @Override
     public NodeStatus status() {
         return node.status();
     }

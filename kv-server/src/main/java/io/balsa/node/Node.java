@@ -61,17 +61,6 @@ public interface Node {
      */
     void change(MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply);
 
-    /** Announces requests, so that an idle Raft thread wakes up while the caller still parses them. Only a hint. */
-    default void expectRequests() {}
-
-    /**
-     * Runs {@code submissions}, and starts a turn only afterwards, so that their requests usually share one turn
-     * and one commit. They must not block.
-     */
-    default void submitTogether(Runnable submissions) {
-        submissions.run();
-    }
-
     /** Returns the server's status as of the last tick. */
     NodeStatus status();
 

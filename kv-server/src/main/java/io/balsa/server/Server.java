@@ -30,7 +30,6 @@ import io.balsa.node.StorageException;
 import io.balsa.node.TurnBudget;
 import io.balsa.node.loop.RaftLoop;
 import io.balsa.node.loop.RaftThread;
-import io.balsa.platform.VertxInternals;
 import io.balsa.server.auth.AuthenticationGuard;
 import io.balsa.server.auth.OperatorToken;
 import io.balsa.server.auth.TokenExpiry;
@@ -59,6 +58,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -392,6 +392,7 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(transport.close(), STOP_SECONDS_MAX));
         AddressUpdater addressUpdater = new AddressUpdater(raftThread, peers::movedTo);
         addressUpdater.recordOwnAddress(config.id());
+        http.serveWritesOn(transport.context());
         listeners.release(listeners.http());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
@@ -401,7 +402,7 @@ public final class Server implements AutoCloseable {
         raftThread.setLeaseClockPaused(false);
         vitals.start(
                 vertx,
-                new StallAlarm(vertx, config.id(), raftThread.stallGuard(), transport.stallNotices()),
+                new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),
                 eventLoops());
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
@@ -463,7 +464,7 @@ public final class Server implements AutoCloseable {
     /** Returns the event loops, which run all of the server's work except background tasks such as checkpoints. */
     public List<Executor> eventLoops() {
         List<Executor> loops = new ArrayList<>(List.of(peers.transport().thread()));
-        VertxInternals.eventLoops(vertx).forEach(loops::add);
+        ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loops::add);
         return loops;
     }
 

@@ -2,7 +2,6 @@ package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
 import io.balsa.node.SpaceStatus;
-import io.balsa.platform.VertxInternals;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;
@@ -108,7 +107,7 @@ final class Acceptor {
         connection.start();
         if (tls != null) {
             tls.accept(
-                    VertxInternals.channel(socket),
+                    Wire.channel(socket),
                     () -> reject(connection, "the peer uses plain text, but this server requires TLS"));
         }
     }

@@ -1,7 +1,6 @@
 package io.balsa.transport;
 
 import io.balsa.node.PeerLink;
-import io.balsa.platform.VertxInternals;
 import io.netty.channel.EventLoop;
 import io.vertx.core.net.NetSocket;
 import java.nio.BufferUnderflowException;
@@ -34,7 +33,7 @@ final class ForwardLink implements PeerLink {
         if (state != State.NEGOTIATING) {
             return;
         }
-        EventLoop loop = VertxInternals.channel(socket).eventLoop();
+        EventLoop loop = Wire.channel(socket).eventLoop();
         pendingRequests
                 .send(socket, OFFER, OFFER_MILLIS_MAX)
                 .onComplete(response -> loop.execute(() -> {

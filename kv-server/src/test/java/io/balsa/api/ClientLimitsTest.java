@@ -48,8 +48,7 @@ class ClientLimitsTest {
                 open.add(wire);
             }
             try (RawConnection third = new RawConnection(server.port)) {
-                String ofJavaClient = GET.replace(
-                        "Host:", "Raft-Cluster: " + new UUID(0, 1) + "\r\nConnection: keep-alive, balsa-java\r\nHost:");
+                String ofJavaClient = GET.replace("Host:", "Raft-Cluster: " + new UUID(0, 1) + "\r\nhost:");
                 assertThat(third.send(ofJavaClient).readResponse())
                         .startsWith("HTTP/1.1 503 ")
                         .contains("--client-connections");

@@ -22,6 +22,7 @@ import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceGuard;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -65,6 +66,8 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public final AtomicLong turnAgeMillis = new AtomicLong();
     volatile boolean isOpeningPort;
     public volatile Vitals vitals = Vitals.INITIAL;
+    /** A stand-in for Raft's event loop, or null if write connections are not moved to it. */
+    final @Nullable Context raft;
 
     public final Path auditFile = newAuditFile();
 
@@ -105,18 +108,27 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
 
     /** @param tls the TLS settings, or null for plain HTTP */
     TestServer(HttpConfig config, int instances, boolean nativeSockets, @Nullable TlsPort tls) {
-        this(
-                Vertx.vertx(new VertxOptions()
-                        .setPreferNativeTransport(nativeSockets)
-                        .setEventLoopPoolSize(2)),
-                config,
-                instances,
-                tls);
+        this(open(nativeSockets, 2), open(nativeSockets, 1).getOrCreateContext(), config, instances, tls);
     }
 
-    /** Takes ownership of {@code vertx}. */
-    TestServer(Vertx vertx, HttpConfig config, int instances, @Nullable TlsPort tls) {
+    /** Creates a server whose connections stay on the event loops that accepted them. */
+    static TestServer withoutRaftLoop(HttpConfig config, int instances) {
+        return new TestServer(open(true, 2), null, config, instances);
+    }
+
+    static Vertx open(boolean nativeSockets, int eventLoops) {
+        return Vertx.vertx(
+                new VertxOptions().setPreferNativeTransport(nativeSockets).setEventLoopPoolSize(eventLoops));
+    }
+
+    /** Takes ownership of {@code vertx} and of the Vert.x instance of {@code raft}. */
+    TestServer(Vertx vertx, @Nullable Context raft, HttpConfig config, int instances) {
+        this(vertx, raft, config, instances, null);
+    }
+
+    private TestServer(Vertx vertx, @Nullable Context raft, HttpConfig config, int instances, @Nullable TlsPort tls) {
         this.vertx = vertx;
+        this.raft = raft;
         metrics.raft().node(node::status);
         Api service = new Api(
                 new ClusterView(
@@ -161,6 +173,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
             permissions.putAll(routes.permissions());
         });
         api.useAuditLog(audit);
+        if (raft != null) {
+            api.serveWritesOn(raft);
+        }
         if (tls != null) {
             api.useTls(tls);
         }
@@ -308,9 +323,13 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 : path.startsWith("/v1/cluster/elections/") ? "/v1/cluster/elections/{term}" : path;
     }
 
+    /** Closes the listeners first, because they need Raft's event loop to close the connections that moved there. */
     @Override
     public void close() {
         resultOf(vertx.close());
+        if (raft != null) {
+            resultOf(raft.owner().close());
+        }
         node.close();
         metrics.close();
     }

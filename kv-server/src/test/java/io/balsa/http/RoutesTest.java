@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.metrics.Metrics;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -46,12 +47,13 @@ class RoutesTest {
     }
 
     @Test
-    void pathMatchesAConstantOrATemplate() {
+    void routeMatchingIgnoresTheQuery() {
         serve("/status", "/kv", "/kv/{key}");
         assertThat(found("/status")).isEqualTo("/status");
-        assertThat(found("/kv")).isEqualTo("/kv");
+        assertThat(found("/status?a=/b")).isEqualTo("/status");
+        assertThat(found("/kv?key=/x")).isEqualTo("/kv");
         assertThat(found("/kv/")).isEqualTo("/kv/{key}");
-        assertThat(found("/kv/a/b")).isEqualTo("/kv/{key}");
+        assertThat(found("/kv/a/b?c")).isEqualTo("/kv/{key}");
         assertThat(found("/status/")).isNull();
         assertThat(found("/kvx")).isNull();
         assertThat(found("")).isNull();
@@ -61,7 +63,8 @@ class RoutesTest {
     void mostSpecificTemplateWinsRegardlessOfRegistrationOrder() {
         serve("/m/{id}", "/m/{id}/promote", "/m/x/{id}");
         assertThat(found("/m/a")).isEqualTo("/m/{id}");
-        assertThat(found("/m/a/promote")).isEqualTo("/m/{id}/promote");
+        assertThat(found("/m/a/promote?b")).isEqualTo("/m/{id}/promote");
+        assertThat(found("/m/a?/promote")).isEqualTo("/m/{id}");
         assertThat(found("/m/x/a")).isEqualTo("/m/x/{id}");
     }
 
@@ -70,12 +73,13 @@ class RoutesTest {
         routes.put("/kv/{key}", exchange -> {});
         routes.allowVariableInQuery("/kv/{key}");
         serve("/kv");
-        Resource bare = Objects.requireNonNull(routes.find("/kv"));
+        Resource bare = Objects.requireNonNull(routes.find("/kv?key=a"));
         assertThat(bare.template).isEqualTo("/kv");
-        assertThat(bare.select(Parameters.of("key=a")).template).isEqualTo("/kv/{key}");
-        assertThat(bare.select(Parameters.of(null))).isSameAs(bare);
-        Resource key = Objects.requireNonNull(routes.find("/kv/a"));
-        assertThatThrownBy(() -> key.select(Parameters.of("key=b")))
+        assertThat(bare.select(Parameters.of("/kv?key=a", 3, routes)).template).isEqualTo("/kv/{key}");
+        assertThat(bare.select(Parameters.of("/kv", -1, routes))).isSameAs(bare);
+        assertThat(bare.likelyRoute(HttpMethod.PUT)).isNotNull();
+        Resource key = Objects.requireNonNull(routes.find("/kv/a?key=b"));
+        assertThatThrownBy(() -> key.select(Parameters.of("/kv/a?key=b", 5, routes)))
                 .hasMessageContaining("in both the path and the query");
     }
 

@@ -114,11 +114,6 @@ public final class BackupService implements Service {
         }
 
         @Override
-        public boolean isDownload() {
-            return true;
-        }
-
-        @Override
         public void proceed(ResponseStream stream) {
             if (!started) {
                 started = true;

@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
  * there after the last result.
  */
 final class Batch implements Runnable {
-    /** About as many operations complete in the time that an idle event loop takes to wake up. */
-private static final int WAKE_AHEAD_OPERATIONS = 16;
-
-private final Exchange exchange;
+    private final Exchange exchange;
     private final Consumer<Batch> onComplete;
     private final List<BatchOperation> operations;
     /** The number of operations without a result, plus one until all have been started. */
@@ -56,11 +53,6 @@ private final Exchange exchange;
     }
 
     void start(Node node, Consistency consistency, long timeoutMillis, long since) {
-        node.submitTogether(() -> submit(node, consistency, timeoutMillis, since));
-        operationCompleted();
-    }
-
-    private void submit(Node node, Consistency consistency, long timeoutMillis, long since) {
         for (BatchOperation operation : operations) {
             if (operation.command != null) {
                 pending.incrementAndGet();
@@ -71,6 +63,7 @@ private final Exchange exchange;
                 node.read(query, consistency, timeoutMillis, new Get(operation));
             }
         }
+        operationCompleted();
     }
 
     private void start(Node node, BatchOperation operation, ByteBuffer command, long timeoutMillis, long since) {
@@ -126,11 +119,8 @@ private final Exchange exchange;
     }
 
     private void operationCompleted() {
-        int left = pending.decrementAndGet();
-        if (left == 0) {
+        if (pending.decrementAndGet() == 0) {
             exchange.resume(this, responseBytes);
-        } else if (left == Math.min(operations.size(), WAKE_AHEAD_OPERATIONS) - 1) {
-            exchange.expectResume();
         }
     }
 

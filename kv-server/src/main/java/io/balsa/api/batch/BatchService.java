@@ -65,7 +65,8 @@ public final class BatchService implements Service {
         routes.post("/v1/batch", this::begin)
                 .requires(RoutePermission.WRITE)
                 .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
-                .takesBody();
+                .takesBody()
+                .writes();
     }
 
     private void begin(Exchange exchange) {
@@ -74,8 +75,7 @@ public final class BatchService implements Service {
             throw new Refused(Problem.badRequest(
                     "a batch does not accept the Idempotency-Key header; set idempotencyKey on each operation"));
         }
-        responses.node.expectRequests();
-exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
+        exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }
 
     private void start(Exchange exchange, ByteBuffer body) {

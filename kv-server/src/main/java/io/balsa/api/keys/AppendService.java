@@ -43,6 +43,7 @@ public final class AppendService implements Service {
                 .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID, APPEND)
                 .takesBody()
                 .takesFence()
+                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
     }
 

@@ -61,12 +61,14 @@ public final class KeyService implements Service {
                 .takesBody()
                 .takesFence()
                 .takesConditions()
+                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.delete(KEY, this::delete)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, WRITE_ID)
                 .takesFence()
                 .takesConditions()
+                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.allowVariableInQuery(KEY);
     }
@@ -119,7 +121,8 @@ public final class KeyService implements Service {
 
     /**
      * Handles an {@code If-Match} with several revisions. A command can expect only one, so if an attempt fails and the
-     * key's actual revision is also listed, it is repeated with that revision.
+     * key's actual revision is also listed, it is repeated with that revision. Pipelined requests wait, so that they
+     * cannot run between the attempts.
      */
     private void writeIfAnyMatches(
             Exchange exchange, Key key, Function<Precondition, Command> command, Precondition first) {
@@ -128,6 +131,7 @@ public final class KeyService implements Service {
                     Problem.badRequest(
                             "If-Match must contain a single revision when it is combined with an Idempotency-Key or a writeId"));
         }
+        exchange.pausePipeline();
         gateway.write(command.apply(first), new KeyResponder(gateway.responses, exchange, key, false) {
             @Override
             protected boolean retries(Outcome outcome) {

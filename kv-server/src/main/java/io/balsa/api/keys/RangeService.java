@@ -91,6 +91,7 @@ public final class RangeService implements Service {
                 .requires(RoutePermission.WRITE)
                 .parameters(PREFIX, START, END, TIMEOUT, WRITE_ID)
                 .takesFence()
+                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
     }
 

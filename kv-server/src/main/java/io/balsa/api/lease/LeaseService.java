@@ -47,10 +47,12 @@ public final class LeaseService implements Service {
                 .requires(RoutePermission.GRANT_LEASE)
                 .parameters(TIMEOUT)
                 .takesBody()
+                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.post(LEASE + "/keepalive", this::keepAlive)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(TIMEOUT)
+                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.get(LEASES, this::list)
                 .requires(RoutePermission.READ_LEASE)
@@ -59,6 +61,7 @@ public final class LeaseService implements Service {
         routes.delete(LEASE, this::end)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(TIMEOUT)
+                .writes()
                 .redirectsEarly(gateway::redirects);
     }
 

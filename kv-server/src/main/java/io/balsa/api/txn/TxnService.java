@@ -42,6 +42,7 @@ public final class TxnService implements Service {
                 .parameters(TIMEOUT, WRITE_ID)
                 .takesBody()
                 .takesFence()
+                .writes()
                 .redirectsEarly(gateway::redirects);
     }
 

@@ -2,7 +2,6 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.CrossSiteGuard;
-import io.balsa.admission.ListeningSocket;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
 import io.balsa.etcd.rpc.Errors;
@@ -11,11 +10,11 @@ import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -55,25 +54,20 @@ final class CallDispatcher {
      */
     final LoopPacer encoding;
 
-    private final ListeningSocket listening;
     private final VertxHttp http;
     private final Router router;
     private final Set<ClientConnection> connections = new HashSet<>();
     private long leaderSeenMillis = nowMillis();
     private boolean stopping;
+    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
+    private @Nullable Channel acceptor;
 
-    CallDispatcher(
-            ServerEnvironment environment,
-            CallLimit calls,
-            ListeningSocket listening,
-            Context context,
-            Service service) {
-        this.listening = listening;
+    CallDispatcher(ServerEnvironment environment, CallLimit calls, Context context, Service service) {
         this.environment = environment;
         this.calls = calls;
         this.context = context;
         http = new VertxHttp(context);
-        loop = VertxInternals.eventLoop(context);
+        loop = http.eventLoop();
         bodies = new SharedBodies(environment.budgets().memory());
         reading = new LoopPacer(context.owner());
         parsing = new LoopPacer(context.owner());
@@ -88,15 +82,14 @@ final class CallDispatcher {
     }
 
     void connected(NetSocket socket) {
-        Channel channel = VertxInternals.channel(socket);
-        listening.discoverFrom(channel);
+        Channel channel = VertxHttp.channel(socket);
+        acceptor = channel.parent();
         ClientBudget budget =
                 stopping || isRemoved() ? null : environment.budgets().admit(channel.remoteAddress());
         if (budget == null) {
             var unused = channel.close();
             return;
         }
-        listening.admitted(channel);
         ClientConnection connection = new ClientConnection(this, channel, budget);
         connections.add(connection);
         var unused = channel.closeFuture().addListener(closed -> {
@@ -182,8 +175,13 @@ final class CallDispatcher {
      */
     Future<Void> stop() {
         stopping = true;
-        Future<Void> closed = listening.close();
+        Promise<Void> closed = Promise.promise();
+        if (acceptor == null || !acceptor.isOpen()) {
+            closed.complete();
+        } else {
+            var unused = acceptor.close().addListener(done -> closed.complete());
+        }
         List.copyOf(connections).forEach(ClientConnection::stop);
-        return closed;
+        return closed.future();
     }
 }

@@ -9,7 +9,6 @@ import io.balsa.admission.auth.Tokens;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.kv.Credential;
-import io.balsa.platform.VertxInternals;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -77,7 +76,7 @@ final class ClientConnection {
         if (version == HttpVersion.HTTP_2) {
             IgnoredAuthority.install(channel);
         } else {
-            VertxInternals.addBeforeVertx(channel, new Http1Guard());
+            VertxHttp.addBeforeHttp1Handler(channel, new Http1Guard());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.etcd.server;
 
-import io.balsa.admission.ListeningSocket;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.logging.SocketFailure;
 import io.vertx.core.Context;
@@ -28,7 +27,6 @@ public final class EtcdServer {
     private final ServerEnvironment environment;
     private final Service service;
     private final CallLimit calls;
-    private final ListeningSocket socket = new ListeningSocket(0);
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /**
@@ -106,7 +104,7 @@ public final class EtcdServer {
 
         @Override
         public Future<?> start() {
-            CallDispatcher dispatcher = new CallDispatcher(environment, calls, socket, context, service);
+            CallDispatcher dispatcher = new CallDispatcher(environment, calls, context, service);
             NetServerOptions options = new NetServerOptions()
                     .setTcpNoDelay(true)
                     .setTcpKeepAlive(true)

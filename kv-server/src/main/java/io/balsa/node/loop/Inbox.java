@@ -32,9 +32,6 @@ final class Inbox {
     /** If all queued inputs are acknowledgements of the same log index, that index; otherwise {@link #NONE}. */
     private long acknowledgedIndex = NONE;
 
-    /** The threads in {@link #requestTogether}, each of which will wake the Raft thread when it is done. */
-    private int submitters;
-
     private boolean closed;
 
     /**
@@ -58,28 +55,10 @@ final class Inbox {
                 return Refusal.BUSY;
             }
             requests++;
-            add(input, NONE);
-            needsWakeUp = submitters == 0 && claimWakeUp();
+            needsWakeUp = add(input, NONE);
         }
         wakeIf(needsWakeUp);
         return null;
-    }
-
-    /** Runs {@code submissions}. Requests wake the Raft thread only at their end; other inputs still do at once. */
-    void requestTogether(Runnable submissions) {
-        synchronized (this) {
-            submitters++;
-        }
-        try {
-            submissions.run();
-        } finally {
-            boolean needsWakeUp;
-            synchronized (this) {
-                submitters--;
-                needsWakeUp = claimWakeUp();
-            }
-            wakeIf(needsWakeUp);
-        }
     }
 
     /** Queues peer messages. Returns false and drops them if the inbox is full or closed, which Raft tolerates. */
@@ -103,8 +82,7 @@ final class Inbox {
                 return false;
             }
             messages++;
-            add(input, acknowledged);
-            needsWakeUp = claimWakeUp();
+            needsWakeUp = add(input, acknowledged);
         }
         wakeIf(needsWakeUp);
         return true;
@@ -114,29 +92,21 @@ final class Inbox {
     void report(Input input) {
         boolean needsWakeUp;
         synchronized (this) {
-            if (closed) {
-                return;
-            }
-            add(input, NONE);
-            needsWakeUp = claimWakeUp();
+            needsWakeUp = !closed && add(input, NONE);
         }
         wakeIf(needsWakeUp);
     }
 
-    private void add(Input input, long acknowledged) {
+    private boolean add(Input input, long acknowledged) {
         acknowledgedIndex = inputs.isEmpty() || acknowledged == acknowledgedIndex ? acknowledged : NONE;
         inputs.add(input);
+        return claimWakeUp();
     }
 
     private boolean claimWakeUp() {
         boolean claimed = !awake && needsTurn();
         awake |= claimed;
         return claimed;
-    }
-
-    /** Returns whether the Raft thread waits for input, and has not been woken. */
-    synchronized boolean isIdle() {
-        return !awake && !closed;
     }
 
     /** Returns whether any queued input needs an iteration of the Raft loop. */

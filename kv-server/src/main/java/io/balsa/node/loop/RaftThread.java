@@ -308,18 +308,6 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
                 (ticks, then) -> loop.change(change, expectedRevision, ticks, then)));
     }
 
-    @Override
-    public void expectRequests() {
-        if (inbox.isIdle()) { // Otherwise the tasks would pile up behind a blocked thread.
-            thread.execute(() -> {});
-        }
-    }
-
-    @Override
-    public void submitTogether(Runnable submissions) {
-        inbox.requestTogether(submissions);
-    }
-
     private void submit(QueuedRequest<?> request) {
         Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.request(unused -> request.run(turnNanos));
         if (refusal == null) {

@@ -1,7 +1,6 @@
 package io.balsa.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.node.Refusal;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,34 +31,6 @@ class InboxTest {
         assertThat(wakes).isEqualTo(1);
         inbox.report(INPUT);
         assertThat(wakes).isEqualTo(2);
-    }
-
-    @Test
-    void requestsThatAreSubmittedTogetherWakeTheRaftLoopAtTheirEndEvenAfterAFailure() {
-        assertThatIllegalStateException()
-                .isThrownBy(() -> inbox.requestTogether(() -> {
-                    inbox.request(INPUT);
-                    inbox.request(INPUT);
-                    assertThat(wakes).isZero();
-                    throw new IllegalStateException();
-                }));
-        assertThat(wakes).isEqualTo(1);
-        assertThat(inbox.take()).hasSize(2);
-        inbox.turnFinished(SETTLED);
-        inbox.request(INPUT);
-        assertThat(wakes).isEqualTo(2);
-    }
-
-    @Test
-    void unfinishedSubmissionDelaysNeitherMessagesNorAnotherSubmission() {
-        inbox.requestTogether(() -> {
-            inbox.message(INPUT);
-            assertThat(wakes).isEqualTo(1);
-            assertThat(inbox.take()).hasSize(1);
-            inbox.turnFinished(SETTLED);
-            inbox.requestTogether(() -> inbox.request(INPUT));
-            assertThat(wakes).isEqualTo(2);
-        });
     }
 
     @Test

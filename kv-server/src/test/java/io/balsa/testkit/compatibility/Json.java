@@ -59,7 +59,6 @@ public final class Json {
             "bytes",
             "roomBytes",
             "responseBytes",
-            "pipelinedRequests",
             "reads",
             "writes",
             // While leases exist, the leader appends an entry every second.
